@@ -67,7 +67,6 @@ export const interceptRedis = (
   const remote = remoteNamed(name)
   remote.isReal = true
   const backend = backendOf(network, remote)
-  backend.existingData.servers.push(() => [{ wire }])
   const target: Target = {
     network,
     remote,

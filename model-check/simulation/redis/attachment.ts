@@ -14,8 +14,8 @@ const backends = new WeakMap<Network, Backend>()
 /** One teardown serves all clients of an execution, because none may be restored before all deadlines are released. */
 export const backendOf = (network: Network, remote: Actor): Backend => {
   if (backends.has(network)) return backends.get(network)!
+  network.timeline.startAt("present")
   const backend = new Backend(network)
-  network.timeline.startAt("present", () => backend.existingData.isFound())
   backends.set(network, backend)
   network.teardown(() => {
     for (const digest of backend.scripts.missing) {

@@ -10,7 +10,6 @@ import { invalid, SimulationError } from "../base/simulation-error.ts"
 import type { Network } from "../remote/connection.ts"
 import { EPOCH } from "../scheduling/timeline.ts"
 import type { Wire } from "./driver.ts"
-import { ExistingData } from "./existing-data.ts"
 import { Scripts } from "./scripts.ts"
 import { type Clock, Server } from "./server.ts"
 import type { Session } from "./session.ts"
@@ -27,7 +26,6 @@ export interface Waiter {
  */
 export class Backend {
   readonly scripts = new Scripts()
-  readonly existingData = new ExistingData()
   readonly sessions: Array<Session> = []
   /** In the order of their arrival, in which Redis serves them. */
   readonly waiters = new Set<Waiter>()
@@ -69,7 +67,6 @@ export class Backend {
           { dryRun, isSeeded, isObserved: this.onNextDeadline !== undefined },
           !isSeeded && { seededAt: now },
         )
-        if (!isSeeded && network.timeline.mayRewind) await this.existingData.observe()
         await this.#expire(now)
         await job(now)
         this.onNextDeadline?.(Math.min(...this.#servers.values().map(({ nextDeadline }) => nextDeadline)) - EPOCH)

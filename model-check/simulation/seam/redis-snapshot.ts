@@ -206,7 +206,6 @@ export const snapshotOfRedis = async (
       if (created.length > 0) await send(created.map((index) => ["FT.DROPINDEX", index]))
     }
     return {
-      isEmpty: entries.length === 0,
       restore: () => restore(withRemainingTime).then(() => rehash(wire)),
       finish: async () => {
         try {

@@ -6,7 +6,7 @@
 import { Queue, Worker } from "bullmq"
 import { Redis } from "ioredis"
 import { setTimeout as sleep } from "node:timers/promises"
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, beforeEach, expect, it } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS } from "../postgres/database.ts"
 import { redisServer } from "../servers/redis.ts"
@@ -28,72 +28,48 @@ const DAY = 86_400_000
 
 const resetting = (world: World): Redis => (world.server(url, { reset: true }), new Redis(url))
 
-describe("the clock starts at midnight", () => {
-  it.each<[string, (world: World) => Promise<Redis> | Redis]>([
-    ["resets an empty database", resetting],
-    ["also seeds it through the test's client", async (world) => {
-      const redis = resetting(world)
-      await admin.set("balance", 1)
-      return redis
-    }],
-    ["flushes through the test's client", async (world) => {
-      world.server(url)
-      await admin.flushdb()
-      return new Redis(url)
-    }],
-    ["flushes and seeds under world.redis", async (world) => {
-      world.redis(admin)
-      await admin.flushdb()
-      await admin.set("balance", 1, "EX", 60)
-      return admin
-    }],
-    ["uses an empty database beside a full one", async (world) => {
-      world.server(`${url}/1`, { reset: true })
-      await admin.set("other", 1)
-      return new Redis(`${url}/1`)
-    }],
-  ])("in two runs in a row, if the setup %s", async (_, setUp) => {
-    const scenario: Scenario = async (world) => {
-      const redis = await setUp(world)
-      let seconds = NaN
-      world.process("api", async () => redis.set("last", seconds = Number((await redis.time())[0])))
-      return () => seconds * 1_000 % DAY === 0
-    }
-    for (let run = 0; run < 2; run++) {
-      const { report, startDate } = await simulate(scenario, LIMITS)
-      expect(report).toMatch(/^holds[^]*The clock started at .*T00:00:00.000Z/)
-      expect(Date.parse(startDate!)).toBeLessThanOrEqual(Date.now())
-    }
-  })
+it("reports the start if only the server reads the clock, and a token keeps that date", async () => {
+  let seconds = NaN
+  const scenario: Scenario = (world) => {
+    const redis = resetting(world)
+    world.process("api", async () => seconds = Number((await redis.time())[0]))
+    return () => false
+  }
+  const { replay, report, startDate } = await simulate(scenario, LIMITS)
+  expect(startDate).toBe(new Date(seconds * 1_000).toISOString())
+  expect(report).toContain(`The clock started at ${startDate}.`)
+  // A new search would now start in a later second.
+  await sleep(1_100)
+  expect(await simulate(scenario, { replay: replay! })).toMatchObject({ verdict: "violated", replay, startDate })
+})
 
-  it("so that two sweepers race in a nightly window", async () => {
-    const { violation } = await simulate(async (world) => {
-      await resetting(world).set("invoice", 1)
-      let payments = 0
-      for (const name of "ab") {
-        world.process(name, async () => {
-          const redis = new Redis(url)
-          if (Date.now() % DAY > 60_000 || await redis.exists("invoice") === 0) return
-          payments++
-          await redis.del("invoice")
-        })
+// A start at any fixed time of day would misplace one of these dates, although Redis is empty.
+it("sweeps only the overdue one of two invoices that are dated outside the scenario", async () => {
+  const overdue = Date.now() - 1_000
+  const upcoming = Date.now() + 600_000
+  const { report } = await simulate(async (world) => {
+    const redis = resetting(world)
+    await redis.zadd("invoices", overdue, "overdue", upcoming, "upcoming")
+    let swept: Array<string> = []
+    world.process("sweeper", async () => swept = await redis.zrangebyscore("invoices", 0, Date.now()))
+    return () => expect(swept).toEqual(["overdue"])
+  }, LIMITS)
+  expect(report).toMatch(/^holds/)
+})
+
+it("passes a rate limiter twice in a row if the test waits for a whole minute, as the guide advises", async () => {
+  const scenario: Scenario = (world) => {
+    const redis = resetting(world)
+    let hits = 0
+    world.process("api", async () => {
+      for (const pause of [60_000 - Date.now() % 60_000, 29_000, 30_500]) {
+        await sleep(pause)
+        hits = await redis.incr(`hits:${Math.floor(Date.now() / 60_000)}`)
       }
-      return () => payments <= 1
-    }, LIMITS)
-    expect(violation?.kind).toBe("check")
-  })
-
-  it("and a token keeps that date once Redis has keys", async () => {
-    const scenario: Scenario = (world) => {
-      const redis = resetting(world)
-      world.process("api", () => redis.set("last", Date.now()))
-      return () => Date.now() % DAY !== 0
-    }
-    const { replay, report, startDate } = await simulate(scenario, LIMITS)
-    expect(report).toContain(`The clock started at ${startDate}.`)
-    await admin.set("other", 1)
-    expect(await simulate(scenario, { replay: replay! })).toMatchObject({ verdict: "violated", replay, startDate })
-  })
+    })
+    return () => hits === 3
+  }
+  for (let run = 0; run < 2; run++) expect((await simulate(scenario, LIMITS)).report).toMatch(/^holds/)
 })
 
 it.each<[string, (world: World) => Redis]>([
@@ -104,7 +80,7 @@ it.each<[string, (world: World) => Redis]>([
     const redis = connect(world)
     world.process("api", async () => expect(await redis.set("lock", Date.now(), "EX", 60, "NX")).toBe("OK"))
   }, LIMITS)
-  expect(report).toMatch(/^holds[^]*T00:00:00.000Z/)
+  expect(report).toMatch(/^holds[^]*The clock started at /)
 })
 
 it.each(["a simulated client", "the test's client"])(
