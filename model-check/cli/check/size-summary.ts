@@ -48,7 +48,7 @@ const provedIn = async (suite: string): Promise<SizeSummary["proved"]> => {
  * @param hasSettings - whether `--set` is given, which may contradict the bounds that a check states in words.
  */
 export const sizeSummary = (
-  { configurations, isShipped, name, preliminary, size: { constant, unit = constant } }: SizedSuite,
+  { configurations, name, preliminary, size: { constant, unit = constant } }: SizedSuite,
   selected: ReadonlyArray<Selected>,
   hasSettings: boolean,
 ): Effect.Effect<SizeSummary> => {
@@ -69,7 +69,6 @@ export const sizeSummary = (
   const size = Math.max(...configurations.map((one) => one.size))
   return Effect.promise(async () => ({
     suite: name,
-    isShipped,
     size,
     constant,
     unit,

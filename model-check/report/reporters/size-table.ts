@@ -29,7 +29,6 @@ export interface SizedRun {
 /** The checks of one suite at the requested size. */
 export interface SizeSummary {
   readonly suite: string
-  readonly isShipped: boolean
   readonly size: number
   /** The name of the size constant. */
   readonly constant: string

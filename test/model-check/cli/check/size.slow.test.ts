@@ -103,6 +103,18 @@ describe.concurrent("touchstone check --size", () => {
     expect(status).toBe(1)
   })
 
+  it("replays a walk even though a preliminary search finds the bug first", async () => {
+    const { stderr } = await withBlockingCoordinator("--workers", "1", "--search", "walk", "--replay", "0,1,2")
+    expect(stderr).toMatch(/: violated[^]*\/walks: .*1 walk/)
+  })
+
+  it("does not apply --audit-all to the preliminary walks in rounds, which would reject it", async () => {
+    const flags = ["--size", "3", "--audit-all", "--search", "walk", "--walks", "1", "--depth", "2", "--json"]
+    const { stderr, stdout } = await touchstone("check", "paxos", ...flags)
+    expect(stdout).toContain("\"configuration\":\"safety\"")
+    expect(stderr).not.toContain("skips the audits")
+  })
+
   it("passes with a limit and a strategy that suit only the checks at the size", async () => {
     const flags = ["--size", "1", "--max-states", "300", "--search", "dfs"]
     const { status, stderr, stdout } = await touchstone("check", "optimistic-lock", ...flags)
