@@ -21,7 +21,8 @@ const failsWalk = (model: AnyModel, options: WalkOptions): boolean => {
   return search.report().verdict === "violated"
 }
 
-const hasCounterexample = (whole: AnyModel, { expected, maxStates }: PreliminaryCheck): boolean => {
+/** Whether the search or the walks of a configuration violate a property of a model. */
+export const hasCounterexample = (whole: AnyModel, { expected, maxStates }: PreliminaryCheck): boolean => {
   const witnesses = Object.keys(whole.properties).filter((name) => whole.properties[name].sought === "example")
   const model = withoutProperties(whole, witnesses)
   const options = optionsFor(expected, { ...maxStates !== undefined && { maxStates } })

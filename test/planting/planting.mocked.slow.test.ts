@@ -5,17 +5,18 @@
 import { Effect } from "effect"
 import { describe, expect, it, vi } from "vitest"
 import { suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
 import { cheapestFirst, type PreliminaryCheck, sizePlan } from "../../model-check/suites/size-plan.ts"
 import { all } from "../support/replay.ts"
 import { long } from "../support/slow.ts"
-import { likeliestFirst, reports } from "./detection.ts"
+import { hasCounterexample, likeliestFirst, reports } from "./detection.ts"
 import { FITS, MISSED, MISSED_BY_CORE, NOT_IN_RULES } from "./exceptions.ts"
 import { FURTHER_BUGS } from "./further-bugs.ts"
 import { OPTION_BUGS } from "./option-bugs.ts"
-import { bugOf, inProcesses, type NamedBug } from "./planted-bug.ts"
+import { bugOf, inProcesses, type NamedBug, planted } from "./planted-bug.ts"
 
 vi.mock("../../model-check/suites/sabotage.ts", { spy: true })
 vi.mock("../../src/model/validation/options.ts", { spy: true })
@@ -67,7 +68,10 @@ describe.each(subjects)("$suite.name", ({ bugs, suite }) => {
   })
 
   long("reports nothing if the planted change is none", () => {
-    expect(shared.filter((row) => reports(row, inProcesses({}))).map(({ name }) => name)).toEqual([])
+    // `reports` would take an error for a pass.
+    const failing = [...shared, ...onlySized.filter(({ expected }) => isFuzzed(expected))]
+      .filter((row) => hasCounterexample(planted(row, inProcesses({})), row))
+    expect(failing.map(({ name }) => name)).toEqual([])
   })
 
   const chosen = bugs.filter(({ bug, name }, index) => bug !== undefined && (all || index === 0 || SAMPLE.has(name)))
