@@ -12,6 +12,7 @@ import { type LogMessage, majority, multiPaxos } from "../../../../src/consensus
 import { type AnyModel, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
+import { overriding } from "../../../suite-definition/used-constants.ts"
 import { forWalks } from "../../../suite-definition/witness.ts"
 import { account, hasFailure, withFailures } from "../../account.ts"
 import { omitting } from "../../configuration-rows.ts"
@@ -89,6 +90,10 @@ const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange)
 const modelOf = (options: Options, bug?: SeededChange) =>
   omitting(withOptions(options, bug), "mayAnswerAll", "mayFillGap")
 
+/** The witnesses are left to `all-faults-5`, since shrinking them would take longer than the walks in rounds. */
+const inRounds = (bug?: SeededChange) => (given: ConstantsOf<typeof constants>): AnyModel =>
+  forWalks(modelOf({ batchBytes: 1 }, bug)(overriding(given, { network: "dropped" })))
+
 /** Any server may lead, and no walk is long enough to use up its candidacies. */
 const allFaults = {
   ...deployed,
@@ -114,11 +119,9 @@ export const fuzzedServices = (bug?: SeededChange) => [
     constants: allFaults, model: modelOf({ batchBytes: 1 }, bug), fuzz: effort,
     covers: ["leaderChange + crashStop + crashRecovery"],
   }),
-  // A search with three leaders and two competing entries would take minutes. The witnesses are left to
-  // `all-faults-5`, since shrinking them would take longer than these walks.
+  // A search with three leaders and two competing entries would take minutes.
   fuzzed("rounds-5", "Bare majorities of five servers take turns, under every kind of fault", {
-    constants: allFaults, model: (given: ConstantsOf<typeof constants>) => forWalks(modelOf({ batchBytes: 1 }, bug)(given)),
-    fuzz: { walks: 60, depth: 200, scheduler: "rounds", seed: 1 },
+    constants: allFaults, model: inRounds(bug), fuzz: { walks: 60, depth: 200, scheduler: "rounds", seed: 1 },
   }),
   fuzzed("all-faults-3", "Three servers restart, with loss and duplication", {
     constants: { ...allFaults, servers: 3, stops: 0 }, fuzz: effort, covers: ["leaderChange + crashRecovery"],
