@@ -1,11 +1,14 @@
 /**
  * Detects a history whose times are whole seconds. Equal times make operations concurrent, so such a history can be
- * consistent as recorded, although the system has returned a stale value.
+ * consistent as recorded, although the system has returned a stale value. Where durations matter, either verdict can be
+ * wrong about the system.
  *
  * @module
  */
+import type { TimeUnit } from "../../../src/history/sequential-object.ts"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Evidence } from "./evidence.ts"
+import type { Operations, RecordedOperation } from "./recorded-operation.ts"
 
 /** An operation or a transaction. */
 interface Timed {
@@ -13,6 +16,8 @@ interface Timed {
   readonly invoked: number
   readonly outcome: { readonly _tag: "Ok" | "Failed"; readonly at: number } | { readonly _tag: "Unknown" }
 }
+
+const ADVICE = "Log times in microseconds, or at least in milliseconds."
 
 /** Seconds, milliseconds, microseconds and nanoseconds. */
 const UNITS_PER_SECOND = [1, 1e3, 1e6, 1e9]
@@ -48,6 +53,24 @@ export const coarseTimesIn = (recorded: ReadonlyArray<Timed>): Pick<Evidence, "c
   const operations = countTied(recorded.filter(({ outcome }) => outcome._tag !== "Failed"))
   if (operations === 0) return {}
   const message = `The times are too coarse: whole seconds leave the order of ${operations.toLocaleString("en-US")} ` +
-    "operations open, which can hide a stale read. Log times in microseconds, or at least in milliseconds."
+    `operations open, which can hide a stale read. ${ADVICE}`
+  return { coarseTimes: { operations, message } }
+}
+
+/** The times from which a lease is measured. */
+const clockReadings = ({ invoked, milliseconds, outcome }: RecordedOperation): ReadonlyArray<number> =>
+  milliseconds === undefined
+    ? [invoked, outcome._tag === "Unknown" ? invoked : outcome.at]
+    : [milliseconds.invoked, milliseconds.at ?? milliseconds.invoked]
+
+/** The same evidence for a verdict that depends on durations. Whole seconds then affect every operation, tied or not. */
+export const coarseDurationsIn = (recorded: Operations, unit: TimeUnit | undefined): Pick<Evidence, "coarseTimes"> => {
+  const isCoarse = (one: RecordedOperation): boolean =>
+    clockReadings(one).every(unit === "seconds" && one.milliseconds === undefined ? Number.isInteger : isWholeSecond)
+  const operations = recorded.length
+  if (operations < 2 || !recorded.every(isCoarse) || recorded.every((one) => clockReadings(one)[0] === 0)) return {}
+  const message =
+    `The times are too coarse: with whole seconds, the durations between ${operations.toLocaleString("en-US")} ` +
+    `operations may be off by up to a second, which can change the verdict. ${ADVICE}`
   return { coarseTimes: { operations, message } }
 }

@@ -24,10 +24,10 @@ export interface Evidence {
   readonly uncopied?: string
   /**
    * Present if a history passes a check of its real-time order, but all its times are whole seconds since 1970. Finer times
-   * might show a violation.
+   * might show a violation. If durations matter, as with a lease or `staleness.time`, a violation has it too.
    */
   readonly coarseTimes?: {
-    /** The number of operations or transactions whose order against one of another process is open for that reason. */
+    /** The number of operations or transactions whose order, or distance in time, is uncertain for that reason. */
     readonly operations: number
     /** Describes the problem, and says what to log. */
     readonly message: string

@@ -41,7 +41,8 @@ export const timesOf = (
     }
     const reason = `the object is timed, but this operation of ${recorded.process} has no clock time; ` +
       (isCounted(recorded)
-        ? "record the `milliseconds` of each event, as a number"
+        ? "record the `milliseconds` of each event, as a number. If the events of a file have their times in another " +
+          "field, pass --order time (in code, `order: \"time\"`)"
         : "set the `unit` of the history's times")
     throw new InvalidHistory({ what: "operation", index, reason })
   })

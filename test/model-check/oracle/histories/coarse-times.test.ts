@@ -1,5 +1,12 @@
 import { expect, it, vi } from "vitest"
-import { assertConsistent, explain, judge, judgeTransactions } from "../../../../model-check/oracle/index.ts"
+import {
+  assertConsistent,
+  explain,
+  judge,
+  judgeTransactions,
+  leased,
+  mutex,
+} from "../../../../model-check/oracle/index.ts"
 import { register } from "../../../../src/index.ts"
 
 const SECOND = 1_800_000_000
@@ -43,4 +50,39 @@ it("an assertion passes with a warning", () => {
   using warning = vi.spyOn(console, "warn").mockImplementation(() => {})
   assertConsistent(register(0), tied)
   expect(String(warning.mock.lastCall)).toContain("too coarse")
+})
+
+/** Locks by different owners, which take no time. */
+const locks = (...times: ReadonlyArray<number>) =>
+  times.map((at, index) =>
+    ({
+      process: `p${index}`,
+      operation: { _tag: "Lock", owner: `p${index}` },
+      invoked: at,
+      outcome: { _tag: "Ok", result: { _tag: "LockOk" }, at },
+    }) as const
+  )
+
+/** The same with logical times, and a clock beside them. */
+const clockedLocks = (...times: ReadonlyArray<number>) =>
+  locks(...times.keys()).map((lock, index) => ({ ...lock, milliseconds: { invoked: times[index], at: times[index] } }))
+
+it.each([[1_000, "consistent"], [1_500, "inconsistent"]])(
+  "names coarse times for a lease of %d ms",
+  (milliseconds, verdict) => {
+    const lease = leased(mutex(), { milliseconds, unit: "seconds" })
+    for (const history of [locks(SECOND, SECOND + 1), locks(7, 8), clockedLocks(SECOND * 1e3, (SECOND + 1) * 1e3)]) {
+      const result = judge(lease, history)
+      expect(result).toMatchObject({ verdict, coarseTimes: { operations: 2 } })
+      expect(explain(result)).toMatch(/too coarse.* durations between 2 operations/)
+    }
+    expect(judge(lease, locks(SECOND, SECOND + 1.2))).not.toHaveProperty("coarseTimes")
+    expect(judge(lease, clockedLocks(0, 1_000))).not.toHaveProperty("coarseTimes")
+  },
+)
+
+it("names coarse times for a bound on the age of reads", () => {
+  expect(judge(register(0), writes("ab", SECOND, SECOND + 1), { staleness: { time: 0.5 } })).toHaveProperty(
+    "coarseTimes",
+  )
 })

@@ -307,7 +307,7 @@ describe("leased", () => {
       "operation 0: the object is timed",
     )
     const events = operationsOf([{ process: "a", _tag: "Invoked", operation: { _tag: "Lock", owner: "a" } }])
-    expect(() => verdict(events)).toThrow("record the `milliseconds` of each event")
+    expect(() => verdict(events)).toThrow(/record the `milliseconds` of each event.* --order time/)
     expect(() => new OnlineJudge(byTime)).toThrow("cannot be checked online")
     expect(() => judge(byTime, history, { consistency: "sequential" })).toThrow("check it as linearizable")
   })
