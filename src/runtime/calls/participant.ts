@@ -159,6 +159,11 @@ export const participant = <const L extends Processes, P = never, C = never, R =
         Effect.catchCause((cause) =>
           Effect.as(Effect.logWarning(`${name} votes no on ${id}, since prepare has failed`, cause), false)
         ),
+        Effect.tap((yes) =>
+          typeof yes === "boolean" ? Effect.void : Effect.logWarning(
+            `${name} votes no on ${id}, since the result of prepare has the type ${typeof yes}; return true or false`,
+          )
+        ),
         Effect.map((yes) => ({ yes: yes === true })),
       )
     const apply = Effect.fnUntraced(function*(id: string, isCommitted: boolean, payload: any, hasSlot: Latch.Latch) {

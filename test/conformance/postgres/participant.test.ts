@@ -212,6 +212,13 @@ describe("the client of a vote", () => {
     expect([await outcomeOf({ prepare }), query.mock.calls.length]).toEqual(["committed", 1])
   })
 
+  it("warns if prepare returns nothing", async () => {
+    const log = collectedLog()
+    const prepare = (client: PoolClient, n: number) => insert(client, n).then(() => undefined as never)
+    expect([await outcomeOf({ prepare }, log), await entries()]).toEqual(["aborted", []])
+    expect(log.lines).toEqual([expect.stringContaining("return true or false")])
+  })
+
   it("votes no if the transaction was rolled back behind it", async () => {
     let real: PoolClient
     const pool = () => poolOf().on("acquire", (client) => real = client)

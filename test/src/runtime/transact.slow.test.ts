@@ -103,6 +103,19 @@ describe("transact", () => {
     expect(outcome).toBe("aborted")
   })
 
+  it.each([
+    [undefined, [expect.stringMatching(/p1 votes no on t,.* undefined; return true or false/)]],
+    [false, []],
+  ])("warns only of a vote that is no boolean: %s", (vote, warnings) =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { layer, lines } = collectedLog()
+      const { coordinator, p1 } = setUp(storeOf)
+      const [node] = yield* coordinator
+      yield* Effect.provide(p1({ prepare: () => Effect.succeed(vote as boolean) }), layer)
+      expect(yield* transact(node, "t", book)).toBe("aborted")
+      expect(lines).toEqual(warnings)
+    })))
+
   it("repeats the outcome after a restart, and rejects another payload", async () => {
     const seen = await inMemory(Effect.fn(function*(storeOf) {
       const { coordinator, p1 } = setUp(storeOf)

@@ -39,7 +39,7 @@ export const checkServer = Effect.fnUntraced(
   },
 )
 
-/** Runs `work` in a transaction, and prepares that if it returns `true`. Returns whether it is prepared. */
+/** Runs `work` in a transaction, and prepares that if it returns `true`. Returns the result of `work`. */
 export const prepare = Effect.fnUntraced(function*<S extends Session>(
   session: S,
   gid: string,
@@ -47,7 +47,8 @@ export const prepare = Effect.fnUntraced(function*<S extends Session>(
 ) {
   // The name lets `rollback` find this session. Nothing takes a snapshot, so the work can choose its isolation level.
   const { rows: [{ role }] } = yield* query(session, `begin; set local application_name = '${gid}'; show role`)
-  if ((yield* lend(session, work)) !== true) return yield* Effect.as(query(session, "rollback"), false)
+  const vote = yield* lend(session, work)
+  if (vote !== true) return yield* Effect.as(query(session, "rollback"), vote)
   const statements = [
     // This fails if the transaction has failed or ended, which PREPARE would not.
     "savepoint vote; release vote",
