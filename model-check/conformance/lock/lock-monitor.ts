@@ -71,7 +71,7 @@ export class LockMonitor {
    *
    * @param advice - is added to the message of a violation.
    */
-  grant(grant: Grant, advice = ""): void {
+  grant(grant: Grant, advice = "", verb: "gets" | "extends" = "gets"): void {
     const world = this.#world
     const { owner, token } = grant
     const rivals = this.#rivalsOf(grant)
@@ -86,7 +86,7 @@ export class LockMonitor {
     }
     if (rivals.length >= this.#terms.permits) {
       const what = grant.isShared ? "the shared lock" : "the lock"
-      const message = `${owner} gets ${what} at ${world.now} ms, while ${this.#described(rivals)}${advice}`
+      const message = `${owner} ${verb} ${what} at ${world.now} ms, while ${this.#described(rivals)}${advice}`
       return world.fail("mutualExclusion", message)
     }
     const heldSince = this.holds(owner) ? this.#holders.get(owner)!.heldSince : world.now
@@ -99,7 +99,7 @@ export class LockMonitor {
 
   /** Checks a call of `extend` that started at `since`, and returns true. */
   extend(extension: Grant): void {
-    this.grant(extension)
+    this.grant(extension, "", "extends")
     this.#checkContinuity("extend", extension)
   }
 

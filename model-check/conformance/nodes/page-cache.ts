@@ -51,7 +51,8 @@ const lossText = (lost: ReadonlyArray<Write>): string => {
   const latest = new Map(lost.flatMap(({ entries }) => entries))
   const values = Array.from(latest, ([key, value]) => `${key} = ${shown(value)}`)
   const listed = [...values.slice(0, MAX_SHOWN), ...values.length > MAX_SHOWN ? ["…"] : []].join(", ")
-  return `loses ${counted(lost.length, "unsynced write")}: ${listed}`
+  const overwrites = latest.size < lost.length ? ", and earlier values" : ""
+  return `loses ${counted(lost.length, "unsynced write")}: ${listed}${overwrites}`
 }
 
 /** The host's disk has each write immediately, so that reads see it. This undoes the writes that a crash loses. */
