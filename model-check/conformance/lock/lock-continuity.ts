@@ -1,5 +1,5 @@
 /**
- * A client that is told that it still has the lock must have had it throughout its critical section. An extension after
+ * A client whose lock is confirmed as still held must have had it throughout its critical section. An extension after
  * the end of a lease is therefore right only if other clients have not taken its place meanwhile.
  *
  * @module
