@@ -7,10 +7,10 @@
 import type { Layout } from "../../state/layout.ts"
 import { SILENT_NODES_BUDGET, SILENT_STEPS_BUDGET } from "../../thresholds.ts"
 import { NotDecoupled } from "./cases.ts"
-import type { Dominance } from "./dominance.ts"
+import { type Dominance, hasAllOf } from "./dominance.ts"
 import type { Effects } from "./effects.ts"
 import type { Inboxes } from "./inboxes.ts"
-import { ById, ByPair } from "./memo.ts"
+import { ById, ByPair, entryOf } from "./memo.ts"
 import type { Moves } from "./moves.ts"
 import type { Node, Nodes, NodeSet, Product } from "./nodes.ts"
 import type { Parts } from "./parts.ts"
@@ -89,12 +89,16 @@ export class Closure {
    * @throws NotDecoupled if they are too many. They may be infinitely many, although a violation is near.
    */
   reach({ members, part }: NodeSet, product: Product): ReadonlyMap<Node, Arrival> {
-    const { inboxes, moves, nodes } = this.#tools
+    const { dominance, inboxes, moves, nodes } = this.#tools
     const budget = nodes.budgetOf(product)
     const reached = new Map<Node, Arrival>()
     const pending: Array<Node> = []
+    const kinds = new Map<number, Array<Node>>()
     const arrive = (node: Node, arrival: Arrival): void => {
-      if (arrival.debt >= (reached.get(node)?.debt ?? Infinity)) return
+      // Without this test, a process would drop its ignored messages in every combination.
+      const rivals = entryOf(kinds, dominance?.kindOf(node) ?? node.id, () => [])
+      if (rivals.some((other) => reached.get(other)!.debt <= arrival.debt && hasAllOf(other, node))) return
+      rivals.push(node)
       reached.set(node, arrival)
       pending.push(node)
     }

@@ -63,7 +63,7 @@ export class ProductSteps {
     const { inboxes } = this.#tools
     const successors: Array<Product> = []
     for (const set of product) {
-      const { coupled, visible } = this.#exitsOf(set, product)
+      const { coupled, visible } = this.exitsOf(set, product)
       for (const [label, to] of visible) successors.push(inboxes.afterAll(product.with(set.part, to), label))
       if (coupled.length === 0) continue
       const results = this.#coupledSteps(set, product).map(({ effect, from }) => inboxes.afterAll(from, effect.changes))
@@ -75,12 +75,13 @@ export class ProductSteps {
   /** All steps of a product, silent ones included. The budget may not cover all of them. */
   all(product: Product): ReadonlyArray<Step> {
     return product.flatMap((set) => [
-      ...this.#sourcesOf(set, product).map(([move, from]) => ({ ...move, from: product.with(set.part, from) })),
+      ...this.#sourcesOf(set, product)
+        .map(([{ effect, instance }, from]) => ({ instance, effect, from: product.with(set.part, from) })),
       ...this.#coupledSteps(set, product),
     ])
   }
 
-  #exitsOf(set: NodeSet, product: Product): Exits {
+  exitsOf(set: NodeSet, product: Product): Exits {
     const { inboxes, moves, nodes, parts } = this.#tools
     const centre = product[parts.centre]
     const known = this.#exits.get(set, centre)
@@ -124,7 +125,7 @@ export class ProductSteps {
   #coupledSteps(set: NodeSet, product: Product): ReadonlyArray<Step> {
     const { cases, effects, transitions } = this.#tools
     const steps: Array<Step> = []
-    for (const [instance, sources] of this.#exitsOf(set, product).coupled) {
+    for (const [instance, sources] of this.exitsOf(set, product).coupled) {
       const { call } = transitions.instances[instance]
       let visited = 0
       // Keep the cases that the budget does not cover. Without them, the results would not unite to a product.
