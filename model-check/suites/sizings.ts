@@ -37,7 +37,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
     smallest: 2,
     checks: {
       safety: {
-        configuration: "loses-and-crashes-5", largest: 5, properties: [...COMMIT, "mayCommit"],
+        configuration: "loses-and-crashes-5", largest: 7, properties: [...COMMIT, "mayCommit"],
         bounds: "one transaction; each participant asks for the decision at most once",
       },
       progress: {
@@ -52,7 +52,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
     smallest: 3,
     checks: {
       safety: {
-        configuration: "lossy", largest: 6, properties: [...PAXOS, "votes"],
+        configuration: "lossy", largest: 7, properties: [...PAXOS, "votes"],
         constants: () => ({ crashes: 1, negativeAnswers: true }),
         bounds: "two proposers, which do not retry; votes is the refinement of the specification",
       },
