@@ -29,7 +29,7 @@ import { check, type CheckOptions } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
 import type { Report } from "../engine/report.ts"
 import { unreachableText, untested } from "../report/outcome/coverage-gaps.ts"
-import { differences, type Outcome } from "../report/outcome/judgement.ts"
+import { countNotes, differences, type Outcome } from "../report/outcome/judgement.ts"
 import { NotAsExpected, promised } from "../report/outcome/not-as-expected.ts"
 import { renderOutcome } from "../report/outcome/rendered.ts"
 import { writeFailurePage } from "../report/reporters/failure-page.ts"
@@ -39,6 +39,7 @@ import { propertyLines } from "../report/reporters/property-text.ts"
 import { renderedErrorText } from "../report/reporters/text.ts"
 import { nameOf } from "../report/text/configuration.ts"
 import { plain } from "../report/text/paint.ts"
+import { hasBindingCounts, withoutCounts } from "../suite-definition/expected.ts"
 import type { Suite } from "../suite-definition/suite.ts"
 
 export { type Difference, InvalidEvent } from "../oracle/traces/expected-event.ts"
@@ -69,7 +70,8 @@ export interface TestOptions extends Omit<CheckOptions, "search" | "walks" | "de
 }
 
 /**
- * The options of {@link holds}. Each count that is given must match exactly.
+ * The options of {@link holds}. Each count that is given must match exactly, except with `reduceAll`: its counts
+ * change as the reductions improve, so a difference only prints a warning.
  *
  * @category Model checking
  */
@@ -90,7 +92,7 @@ export interface HoldsOptions extends TestOptions {
  * @category Model checking
  */
 export interface ViolatesOptions extends TestOptions {
-  /** The expected length of the shortest counterexample. */
+  /** The expected length of the shortest counterexample. With `reduceAll`, a difference only prints a warning. */
   readonly steps?: number
 }
 
@@ -105,10 +107,17 @@ const single = (model: AnyModel, expected: Outcome["expected"]): Checked => ({
   expected,
 })
 
+/** Warns of the counts that differ under `reduceAll`, whether the configuration or the test has asked for it. */
+const toleratingCounts = (outcome: Outcome, { reduceAll }: CheckOptions): Outcome => {
+  const notes = countNotes(outcome, reduceAll !== true && hasBindingCounts(outcome.expected))
+  for (const note of notes) warn(`${nameOf(outcome)}: ${note}`)
+  return notes.length === 0 ? outcome : { ...outcome, expected: withoutCounts(outcome.expected) }
+}
+
 /** Checks a model. A check that fails is an outcome too. */
 const outcomeOf = (checked: Checked, options: CheckOptions): Effect.Effect<Outcome> =>
   check(checked.model, options).pipe(
-    Effect.map((report): Outcome => ({ ...checked, report })),
+    Effect.map((report) => toleratingCounts({ ...checked, report }, options)),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...checked, report, error: reason })),
   )
 

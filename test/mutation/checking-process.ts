@@ -11,6 +11,7 @@ import { check } from "../../model-check/check/check.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import type { Tested } from "../../model-check/report/outcome/coverage-gaps.ts"
 import { differences } from "../../model-check/report/outcome/judgement.ts"
+import { withBindingCounts } from "../../model-check/suite-definition/expected.ts"
 import { isSuite, type Suite } from "../../model-check/suite-definition/suite.ts"
 import { load } from "./changed-modules.ts"
 import type { CheckerRequest, CheckerResponse, Effort } from "./checker-protocol.ts"
@@ -50,7 +51,7 @@ const observe = async (
     reached: report.properties.filter(({ kind, trace }) => kind === "reachable" && trace !== undefined)
       .map(({ name }) => name),
     tested: report.verdict === "holds" ? testedIn(report) : undefined,
-    differences: differences(report, expected),
+    differences: differences(report, withBindingCounts(expected)),
   }
 }
 

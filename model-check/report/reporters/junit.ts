@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { differences, incomplete, isAsExpected } from "../outcome/judgement.ts"
+import { countNotes, differences, incomplete, isAsExpected } from "../outcome/judgement.ts"
 import type { TextOutcome } from "../outcome/rendered.ts"
 import { escaped } from "../text/markup.ts"
 import { plain } from "../text/paint.ts"
@@ -42,7 +42,8 @@ const testCase = (reported: Reported): string => {
   const { error, outcome } = reported
   const { configuration, report, suite } = outcome
   const undecided = report.stopped === undefined ? incomplete(report) : []
-  const note = undecided.length === 0 ? "" : element("system-out", {}, escaped(`undecided: ${undecided.join(", ")}`))
+  const lines = [...undecided.length === 0 ? [] : [`undecided: ${undecided.join(", ")}`], ...countNotes(outcome)]
+  const note = lines.length === 0 ? "" : element("system-out", {}, escaped(lines.join("\n")))
   const inside = isAsExpected(outcome)
     ? note
     : element(error === undefined ? "failure" : "error", { message: failureSummary(reported) }, escapedText(reported))

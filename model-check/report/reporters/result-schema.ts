@@ -90,6 +90,9 @@ export const CheckResult = Schema.Struct({
   differences: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
     description: "the differences from the expected result, one sentence each",
   }),
+  notes: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
+    description: "the differences that do not fail the check: counts and trace lengths under reduceAll",
+  }),
   properties: Schema.Array(Schema.Struct({
     name: Schema.String,
     kind: Schema.String.annotate({

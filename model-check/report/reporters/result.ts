@@ -4,7 +4,7 @@
  * @module
  */
 import { appliedRulesOf } from "../../../src/model/shipped-rules.ts"
-import { differences, isAsExpected } from "../outcome/judgement.ts"
+import { countNotes, differences, isAsExpected } from "../outcome/judgement.ts"
 import type { RenderedOutcome } from "../outcome/rendered.ts"
 import { legible } from "../text/string.ts"
 import type { CheckResult, TraceJson } from "./result-schema.ts"
@@ -20,6 +20,7 @@ const pick = <A, K extends keyof A>(from: A, ...keys: ReadonlyArray<K>): Pick<A,
 export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
   const { configuration, constants, error, expected, report, suite } = outcome
   const differing = error === undefined ? differences(report, expected) : []
+  const notes = countNotes(outcome)
   return {
     suite,
     configuration,
@@ -28,6 +29,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     expected: expected.verdict,
     asExpected: isAsExpected(outcome),
     ...(differing.length > 0 && { differences: differing }),
+    ...(notes.length > 0 && { notes }),
     properties: report.properties.map((property) =>
       pick(property, "name", "kind", "verdict", "parameters", "trace", "fairness", "replay", "reachedBy")
     ),

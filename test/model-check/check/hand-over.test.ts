@@ -4,6 +4,7 @@ import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { expectedUnder, optionsFor } from "../../../model-check/check/configured-search.ts"
 import { DecoupledSearch } from "../../../model-check/engine/explore/decoupled-search.ts"
 import { differences } from "../../../model-check/report/outcome/judgement.ts"
+import { withBindingCounts } from "../../../model-check/suite-definition/expected.ts"
 import { type AnyModel, ignore, machine, named, system, unordered } from "../../../src/index.ts"
 import { lower } from "../../support/thresholds.ts"
 import { ballots } from "./ballots.ts"
@@ -84,7 +85,7 @@ it("compares the counts of a configuration that sets it, unless an option takes 
   const pinned = { verdict: "holds", reduceAll: true, distinct: 11 } as const
   const found = (requested: CheckOptions) => {
     const [given, options] = [model({ safe }), optionsFor(pinned, requested)]
-    return differences(Effect.runSync(check(given, options)), expectedUnder(given, pinned, options))
+    return differences(Effect.runSync(check(given, options)), expectedUnder(given, withBindingCounts(pinned), options))
   }
   expect([found({}), found({ symmetry: false })]).toEqual([["10 distinct states, expected 11"], []])
 })
