@@ -21,6 +21,8 @@ const MEASURED_GROWTH = 1.05
 const CYCLE_CHECK = 2
 /** A reduction pays for its slower steps once it leaves this many times fewer states. */
 const BREAK_EVEN = 3
+/** Removing dead messages typically leaves at least this many times fewer states. */
+const DEAD_MESSAGE_GAIN = 2
 /** The share of the full phase shrinks by at most this factor. */
 const MAX_ADVANTAGE = 128
 /** The progress phase gives way at this fraction of the check's memory, since the process cannot return all of it. */
@@ -103,10 +105,17 @@ export class ProgressTurns {
 
   /** Estimates how many times fewer states the reduced graph has, from the levels that both searches have finished. */
   #gainOf({ groups, levels }: ProgressSearch): number {
-    // A round that only samples its states has shown that messages die, which typically halves the states at least.
-    if (levels === undefined) return groups.reduce((gain, { length }) => gain * factorial(length), 2)
+    if (levels === undefined) {
+      // A round that only samples its states has no levels to compare, but it has shown that messages die.
+      const permutations = groups.reduce((product, group) => product * factorial(group.length), 1)
+      return DEAD_MESSAGE_GAIN * permutations
+    }
     const depth = Math.min(levels.length, this.#full.progress().depth)
-    return depth > 1 ? this.#full.firstAt!(depth) / levels[depth - 1] : 1
+    if (depth <= 1) return 1
+    // States are numbered breadth-first, so the first ID at a depth is the number of states at all lesser depths.
+    const fullStates = this.#full.firstAt!(depth)
+    const reducedStates = levels[depth - 1]
+    return fullStates / reducedStates
   }
 
   /** The work of the full phase. A cycle check cannot be divided among turns, so it counts as soon as it is near. */

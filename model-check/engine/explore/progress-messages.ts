@@ -90,24 +90,43 @@ export class ProgressMessages {
   assertUnobserved(): void {
     const { dependences, simplifiesLosses } = this.messaging
     assertNone([...dependences, ...this.#readers.dependences])
+    // A message whose loss is postponed or untracked is still in flight, so any reader of messages could see it.
     if (!simplifiesLosses || this.#readers.names.size === 0) return
     throw new Fallback({ feature: "reduce", text: "a lost message differs from a late one", needsLosses: true })
   }
 
   /** Drops the listed losses, unless they could let a behaviour stop here, or enable a guarded step. */
   postponeLosses(successors: Successors): void {
-    const { hasGuards, postponed } = this.messaging
-    if (postponed === 0) return
-    const [{ actions, areFair, faults, instances }, { count }] = [this.#transitions, successors]
-    const actionOf = (at: number): string => actions[instances[successors.instances[at]].action]
-    let required = 0
-    for (let at = 0; at < count && required < Infinity; at++) {
-      if (!areFair[successors.instances[at]] || faults[successors.outcomes[at]]) continue
-      required += actionOf(at) === "deliver" ? 1 : hasGuards ? 0 : Infinity
-    }
-    if (required < Infinity && required <= postponed) return
+    if (this.messaging.postponed === 0 || this.#needsLosses(successors)) return
+    const { count } = successors
     successors.count = 0
-    for (let at = 0; at < count; at++) if (actionOf(at) !== "lose") keep(successors, at)
+    for (let at = 0; at < count; at++) if (this.#actionOf(successors, at) !== "lose") keep(successors, at)
+  }
+
+  /**
+   * Whether losses alone might lead to a state in which a behaviour stops, or in which a guard finds a quiet network.
+   * A wrong `true` only costs states, but a wrong `false` could hide a counterexample.
+   */
+  #needsLosses(successors: Successors): boolean {
+    const { hasGuards, postponed: lossBudget } = this.messaging
+    const { areFair, faults } = this.#transitions
+    let deliveries = 0
+    for (let at = 0; at < successors.count; at++) {
+      // A behaviour may stop although a fault or an unfair step is enabled.
+      const isOptional = !areFair[successors.instances[at]] || faults[successors.outcomes[at]]
+      if (isOptional) continue
+      const isDelivery = this.#actionOf(successors, at) === "deliver"
+      // No loss disables another fair step, so the behaviour cannot stop here. Only a guard could still need a loss.
+      if (!isDelivery && !hasGuards) return false
+      if (isDelivery) deliveries++
+    }
+    // It takes at least one loss to disable each delivery. The initial budget is an upper bound of what remains.
+    return deliveries <= lossBudget
+  }
+
+  #actionOf(successors: Successors, at: number): string {
+    const { actions, instances } = this.#transitions
+    return actions[instances[successors.instances[at]].action]
   }
 
   /**
@@ -116,7 +135,8 @@ export class ProgressMessages {
    * @param isSampling - whether to drop most of the successors that show nothing new: see `SCOUT_SAMPLE`.
    */
   removeDead(successors: Successors, words: Int32Array, base: number, isSampling: boolean): void {
-    const [{ removal }, { count, hi, lo, outcomes }] = [this, successors]
+    const { removal } = this
+    const { count, hi, lo, outcomes } = successors
     removal.load(words, base)
     successors.count = 0
     for (let at = 0; at < count; at++) {
@@ -125,6 +145,7 @@ export class ProgressMessages {
       const removes = removal.remove()
       if (isSampling && removal.novelty === novelty && (hi[at] ^ removal.hi) % SCOUT_SAMPLE !== 0) continue
       const kept = keep(successors, at)
+      // The real step leaves the removed messages in flight, and a fault may keep earlier ones from draining.
       this.litters[kept] = removes || this.#transitions.faults[outcomes[kept]]
       if (removes) outcomes[kept] = removal.outcome()
       lo[kept] ^= removal.lo

@@ -56,6 +56,7 @@ export class Goals {
 
   /** Whether a behaviour through this state satisfies all properties, whatever follows. */
   areMet(state: number): boolean {
+    // Every other kind can still be violated after its goal has held once.
     for (const { holds, kind } of this.#all) if (kind !== "eventually" || !this.graph.is(state, holds)) return false
     return true
   }
@@ -90,7 +91,8 @@ export class Goals {
       const orbit = new Set([first])
       for (const goal of orbit) for (const id of generators) orbit.add(imageOf(goal, id))
       for (const goal of orbit) left.delete(goal)
-      const [goals, images] = [[...orbit], new Array<ReadonlyArray<number> | undefined>()]
+      const goals = [...orbit]
+      const images: Array<ReadonlyArray<number> | undefined> = []
       yield {
         ...this.#patternOf(goals, initials),
         permuted: (at, id) => (images[id] ??= goals.map((goal) => goals.indexOf(imageOf(goal, id))))[at],
@@ -99,12 +101,14 @@ export class Goals {
   }
 
   #patternOf(goals: ReadonlyArray<Goal>, initials: number): Omit<Waiting, "permuted"> {
-    const [{ graph }, [{ kind }]] = [this, goals]
+    const { graph } = this
+    const { kind } = goals[0]
     const isMissing = (state: number, at: number): boolean => !graph.is(state, goals[at].holds)
     const isTriggered = (state: number, at: number): boolean => {
       const { after } = goals[at]
       return after === undefined || graph.is(state, after)
     }
+    // A goal that must last is violated if it is false infinitely often. Any other is violated only if it stays false.
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
     return {
       instances: goals.length,

@@ -24,7 +24,16 @@ export class StrongComponents {
 
   readonly #graph: Digraph
   readonly #memory: Memory
-  readonly #arrays: ReadonlyArray<Int32Array<ArrayBuffer>>
+  /** Each node's position in the order of discovery, from 1. It is 0 until the node is discovered. */
+  readonly #index: Int32Array<ArrayBuffer>
+  /** Each node's low link: the least index on Tarjan's stack that the node is known to reach. */
+  readonly #low: Int32Array<ArrayBuffer>
+  /** The stack of the depth-first search: the node at each depth. */
+  readonly #path: Int32Array<ArrayBuffer>
+  /** For each depth, the next step to try from its node. */
+  readonly #next: Int32Array<ArrayBuffer>
+  /** Tarjan's stack: the discovered nodes whose component is not known yet. */
+  readonly #open: Int32Array<ArrayBuffer>
   #parts = 0
   #work = 0
 
@@ -32,11 +41,17 @@ export class StrongComponents {
     this.#graph = graph
     this.#memory = memory
     this.part = memory.words(nodes)
-    this.#arrays = Array.from({ length: 5 }, () => memory.words(nodes))
+    this.#index = memory.words(nodes)
+    this.#low = memory.words(nodes)
+    this.#path = memory.words(nodes)
+    this.#next = memory.words(nodes)
+    this.#open = memory.words(nodes)
   }
 
   free(): void {
-    for (const array of [this.part, ...this.#arrays]) this.#memory.free(array)
+    for (const array of [this.part, this.#index, this.#low, this.#path, this.#next, this.#open]) {
+      this.#memory.free(array)
+    }
   }
 
   /** The target of a step that stays within its part, and may be taken infinitely often; -1 for any other step. */
@@ -57,19 +72,26 @@ export class StrongComponents {
     isVisited: (node: number) => boolean,
     takesSingle: (node: number) => boolean,
   ): Generator<undefined, Array<Int32Array>> {
-    // `index` counts from 1 in order of discovery. `path` is the stack of the depth-first search, with the next step to
-    // try in `next`. `open` is Tarjan's stack, of the visited nodes whose component is not known yet.
-    const [graph, part, [index, low, path, next, open]] = [this.#graph, this.part, this.#arrays]
+    const { part } = this
+    const graph = this.#graph
+    const index = this.#index
+    const low = this.#low
+    const path = this.#path
+    const next = this.#next
+    const open = this.#open
     const found: Array<Int32Array> = []
     this.#parts++
     for (const node of nodes) {
       part[node] = this.#parts
       index[node] = 0
     }
-    let [clock, size, depth] = [0, 0, 0]
+    let discovered = 0
+    let size = 0
+    let depth = 0
     const enter = (node: number): void => {
-      index[node] = low[node] = ++clock
-      open[size++] = path[depth] = node
+      index[node] = low[node] = ++discovered
+      open[size++] = node
+      path[depth] = node
       next[depth++] = graph.begin(node)
     }
     for (const root of nodes) {
@@ -79,13 +101,15 @@ export class StrongComponents {
         if (next[depth - 1] < graph.end(node)) {
           if (++this.#work % COMPONENT_WORK === 0) yield
           const to = this.internal(node, next[depth - 1]++)
-          // A visited node of the same part is still on Tarjan's stack, since its component would be another part.
+          // A discovered node of the same part is still on Tarjan's stack, since its component would be another part.
           if (to >= 0 && index[to] === 0) enter(to)
           else if (to >= 0) low[node] = Math.min(low[node], index[to])
           continue
         }
+        // All steps of the node have been tried. Its parent reaches whatever it reaches.
         if (--depth > 0) low[path[depth - 1]] = Math.min(low[path[depth - 1]], low[node])
         if (low[node] < index[node]) continue
+        // The node is the root of a component, which consists of it and the nodes above it on Tarjan's stack.
         const end = size
         this.#parts++
         do part[open[--size]] = this.#parts
