@@ -54,7 +54,7 @@ export const provedOf = ({ proofs = [] }: Pick<Subject, "proofs">) => {
   return [...new Map(claims.map((claim) => [claim.name, claim])).values()]
 }
 
-const models = new Map<Configuration, { readonly model: AnyModel; readonly used: ConstantsOf }>()
+const models = new WeakMap<Configuration, { readonly model: AnyModel; readonly used: ConstantsOf }>()
 
 const built = (configuration: Configuration) =>
   getOrInsert(models, configuration, () => {

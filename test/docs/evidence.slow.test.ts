@@ -122,24 +122,8 @@ describe("the evidence for a property", () => {
     expect(cited("lock/semaphore", "notOvertaken")).toEqual(["one-of-three"])
   })
 
-  it("has a configuration that is large enough, and an exhaustive one unless the property is only fuzzed", () => {
+  it("has violations to compare with, for hundreds of properties", () => {
     expect(violable.length).toBeGreaterThan(350)
-    const lacking = violable.filter(({ property, suite }) => {
-      const evidence = evidenceFor(suite, property)
-      const isExplored = strongest(suite, checking(suite, property)).some(({ isFuzzed }) => !isFuzzed)
-      return evidence.every(({ isFuzzed }) => isFuzzed && isExplored)
-    })
-    expect(lacking.map(({ name }) => name)).toEqual([])
-  })
-
-  it("has a seeded bug or another violation for the properties that the reference pages explain, except these", () => {
-    const unseeded = properties.filter(({ property, suite }) =>
-      /^(commit|consensus|lock|balance|service)\/|redundant-workers|failover/.test(suite.name) &&
-      suite.page?.claims?.[property] !== undefined && violationsOf(suite, property).length === 0
-    )
-    // `nobodyElseVotes` checks how a system is built. No bug in a process can add a participant.
-    expect(unseeded.map(({ name }) => name))
-      .toEqual(["commit/presumed-abort: nobodyElseVotes", "commit/three-phase-commit: nobodyElseVotes"])
   })
 
   it("says how a configuration's schedules are restricted", () => {

@@ -1,15 +1,9 @@
 import { expect, it } from "vitest"
 import { withSubjects } from "../../src/system/process/subjects.ts"
-import { declaredMatrices } from "../fault-matrix/protocols.ts"
-import { agreement } from "./protocols/agreement.ts"
-import { locks } from "./protocols/locks.ts"
-import { replication } from "./protocols/replication.ts"
-import { services } from "./protocols/services.ts"
+import { protocols } from "./protocols/index.ts"
 import { scenariosOf } from "./scenarios.ts"
 import { shortOutages } from "./short-outages.ts"
 import { type Protocol, Trial } from "./trial.ts"
-
-const protocols = [...agreement, ...locks, ...replication, ...services]
 
 const titled = (rows: ReadonlyArray<Protocol>) =>
   rows.map((row) => [[row.suite, row.variant ?? []].flat().join(", "), row] as const)
@@ -20,18 +14,6 @@ const withSubject = (row: Protocol, subject: string | undefined): Protocol => {
   const processes = definition.processes.map((one) => ({ ...one, process: withSubjects(one.process, () => subject) }))
   return { ...row, system: { definition: { ...definition, processes } } }
 }
-
-const NOT_DEPLOYABLE = {
-  "commit/three-phase-commit": "It is safe only with a fail-stop detector, which the runtime rejects.",
-  "lock/database-lock": "It needs a network of connections, which the runtime rejects.",
-}
-
-// Every protocol with processes must have a fault matrix. The tutorials' protocols are flawed on purpose.
-it("has a row for every protocol that can be deployed", async () => {
-  const suites = (await declaredMatrices((suite) => !suite.startsWith("tutorials/"))).map(({ suite }) => suite)
-  const listed = [...new Set(protocols.map(({ suite }) => suite)), ...Object.keys(NOT_DEPLOYABLE)]
-  expect(listed.toSorted()).toEqual(suites.toSorted())
-})
 
 it.each(titled(protocols))(
   "%s survives load and outages",

@@ -6,7 +6,8 @@ import { amongFive, find, type SeededBug, seededBugs, STEPS_AMONG_FIVE } from ".
 
 it("the fuzzer finds all seeded bugs but the known misses within 10,000 walks", { timeout: 1_800_000 }, () => {
   const results = seededBugs().map(({ model, name }) => ({ name, found: find(model, SEED, 10_000, false) }))
-  expect(results.filter(({ found }) => found === undefined).map(({ name }) => name).toSorted()).toEqual(MISSED)
+  const missed = results.filter(({ found }) => found === undefined).map(({ name }) => name)
+  expect(missed.toSorted(), "unless the fuzzer has regressed, update MISSED in known-misses.ts").toEqual(MISSED)
   const early = results.filter(({ found }) => found !== undefined && found.runs <= 300)
   expect(early.length, "the bugs that are found within 300 walks").toBeGreaterThan(results.length * 2 / 3)
 })
@@ -31,7 +32,10 @@ describe("with five replicas, guidedWalks finds", () => {
       )
       return found === undefined
     })
-    expect(missed.map(({ name }) => name).toSorted()).toEqual(MISSED_BY_GUIDED_WALKS)
+    expect(
+      missed.map(({ name }) => name).toSorted(),
+      "unless the walks have regressed, update MISSED_BY_GUIDED_WALKS in known-misses.ts",
+    ).toEqual(MISSED_BY_GUIDED_WALKS)
   })
 })
 

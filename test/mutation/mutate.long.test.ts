@@ -45,7 +45,9 @@ describe("mutants", () => {
     const reasons = Object.entries(readReasons())
     expect(reasons.length).toBeGreaterThan(0)
     for (const [file, some] of reasons) {
-      expect(project.mutants(file).map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(some)))
+      const names = new Set(project.mutants(file).map(({ name }) => name))
+      const unknown = Object.keys(some).filter((name) => !names.has(name))
+      expect.soft(unknown, `rename or remove these under ${file} in reasons.json`).toEqual([])
     }
   })
 

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import ts from "typescript"
@@ -65,12 +64,7 @@ describe("the entry points of the package", () => {
     )
     expect(symbols.size).toBeGreaterThan(0)
     const without = functions.filter(([, symbol]) => symbol.getJsDocTags().every(({ name }) => name !== "example"))
-    expect(without.map(([name]) => name)).toEqual([])
-  })
-
-  it("match the entry points of the API reference", () => {
-    const { entryPoints } = JSON.parse(readFileSync(join(root, "typedoc.json"), "utf8")) as { entryPoints: unknown }
-    expect(entryPoints).toEqual([...entryPointSources.values()])
+    expect(without.map(([name]) => name), "add an @example to the doc comment of each").toEqual([])
   })
 
   const tools =
@@ -81,11 +75,11 @@ describe("the entry points of the package", () => {
       const without = [...symbols].filter(([, symbol]) =>
         symbol.getJsDocTags().every(({ name }) => name !== "category")
       )
-      expect(without.map(([name]) => name)).toEqual([])
+      expect(without.map(([name]) => name), "add a @category to the doc comment of each").toEqual([])
     },
   )
 
-  it("export the names in the snapshot", async () => {
+  it("export the names in entry-points.txt; --update=all rewrites it", async () => {
     const listed = Array.from(
       exported,
       ([entryPoint, symbols]) =>

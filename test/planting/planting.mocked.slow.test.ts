@@ -46,12 +46,12 @@ const bugsOf = ({ configurations, name: suite, page }: Suite): ReadonlyArray<Nam
 
 const subjects = suites.map((suite) => ({ suite, bugs: bugsOf(suite) }))
 
-it("can plant every bug of the rules, and has exceptions only for bugs that exist", () => {
-  const known = new Map(
-    subjects.flatMap(({ bugs, suite }) => bugs.map(({ bug, name }) => [`${suite.name}/${name}`, bug])),
+it("can plant every bug of the rules", () => {
+  const unreadable = subjects.flatMap(({ bugs, suite }) =>
+    bugs.filter(({ bug }) => bug === undefined).map(({ name }) => `${suite.name}/${name}`)
   )
-  expect([...known].flatMap(([key, bug]) => bug === undefined ? [key] : [])).toEqual(Object.keys(NOT_IN_RULES))
-  expect(Object.keys({ ...MISSED, ...MISSED_BY_CORE, ...FITS }).filter((key) => !known.has(key))).toEqual([])
+  expect(unreadable, "say in option-bugs.ts how to plant each, or add a reason to NOT_IN_RULES in exceptions.ts")
+    .toEqual(Object.keys(NOT_IN_RULES))
 })
 
 describe.each(subjects)("$suite.name", ({ bugs, suite }) => {
@@ -80,7 +80,8 @@ describe.each(subjects)("$suite.name", ({ bugs, suite }) => {
     const isReportedBy = (rows: ReadonlyArray<PreliminaryCheck>): boolean =>
       likeliestFirst(rows.filter(FITS[key] ?? (() => true)), violates).some((row) => reports(row, bug!))
     const byCore = isReportedBy(shared)
-    expect({ byCore, bySize: byCore || isReportedBy(onlySized) })
+    const remedy = "add a row that finds it to model-check/suites/core-protocols.ts, or update exceptions.ts"
+    expect({ byCore, bySize: byCore || isReportedBy(onlySized) }, `${key}: ${remedy}`)
       .toEqual({ byCore: !(key in MISSED || key in MISSED_BY_CORE), bySize: !(key in MISSED) })
   })
 })

@@ -7,12 +7,11 @@
 import { describe, expect, it, vi } from "vitest"
 import type { BalancerSubject } from "../../../model-check/conformance/index.ts"
 import { keyValueStore } from "../../../model-check/oracle/index.ts"
-import { suites } from "../../../model-check/suites/index.ts"
 import { raftSabotage } from "../../../model-check/suites/replication/raft-cluster/sabotage.ts"
 import { raftReadsSabotage } from "../../../model-check/suites/replication/raft-reads/sabotage.ts"
-import type { Workload } from "../../../model-check/suites/replication/workload.ts"
 import { all } from "../../support/replay.ts"
 import { long } from "../../support/slow.ts"
+import { found, inChunks, missed, oneSession, type Setup, threeServers, unobservable } from "./primary-backup-bugs.ts"
 import * as references from "./references.ts"
 import { balancerOf, bugOf, seeded, unchanged } from "./seeded-references.ts"
 
@@ -67,29 +66,6 @@ describe.each<[string, references.Reference, Bugs]>([
 })
 
 describe("replication/primary-backup", () => {
-  type Setup = readonly [nodes?: number, workload?: Workload]
-  const threeServers: Setup = [4]
-  const inChunks: Setup = [3, { chunkLength: 100 }]
-  const oneSession: Setup = [3, { maxSessions: 1 }]
-
-  const found: Record<string, readonly [property: string, setup?: Setup]> = {
-    "answers-early-stopped": ["linearizability"],
-    "answers-early-slow": ["linearizability"],
-    "reads-alone-stopped": ["linearizability"],
-    "reads-alone-slow": ["linearizability"],
-    "gap-taken": ["linearizability"],
-    "not-fenced": ["linearizability"],
-    "promoted-without-state": ["linearizability"],
-    "one-backup-is-enough": ["linearizability", threeServers],
-    "no-deduplication": ["linearizability"],
-    "numbers-reused": ["linearizability"],
-    "expired-executed-again": ["linearizability", oneSession],
-    "everybody-leads": ["progress"],
-    "asks-once": ["progress"],
-    "join-dropped": ["progress"],
-    "complete-lost": ["progress"],
-    "chunks-volatile": ["progress", inChunks],
-  }
   /** Their schedules take seconds to shrink. */
   const heavy = new Set([
     "gap-taken",
@@ -99,35 +75,9 @@ describe("replication/primary-backup", () => {
     "chunks-volatile",
   ])
 
-  /** No client of this store can observe these. */
-  const unobservable = [
-    // Each client shares a node with a server, whose restart leads to the announcement of a new view.
-    "view-forgotten",
-    // No read or write throws.
-    "exception-uncaught",
-    // A call is rejected needlessly, as any call may be, and the next one succeeds.
-    "live-sessions-ignored",
-    // They need a restart of the view service, which this store declares reliable.
-    "state-queried-once",
-    "view-announced-once",
-  ]
-
-  /**
-   * The stale confirmations cover only requests that the backup did confirm, so no result is wrong, and with two servers
-   * nothing else changes. With three, the view service may take an empty server for a copy, and block the service.
-   * That takes overlapping failures, after which the tolerance does not require progress.
-   */
-  const missed = ["confirmations-kept"]
-
   const check = (bug: string, setup: Setup = []) => {
     return references.primaryBackup(bugOf("replication/primary-backup", bug), {}, ...setup)
   }
-
-  it("has no other seeded bug", () => {
-    const { configurations } = suites.find(({ name }) => name === "replication/primary-backup")!
-    const bugs = configurations.flatMap(({ name }) => name.match(/(?<=^sabotage-).*/) ?? [])
-    expect([...Object.keys(found), ...unobservable, ...missed].toSorted()).toEqual(bugs.toSorted())
-  })
 
   it.each(Object.entries({ twoServers: [] as Setup, threeServers, inChunks, oneSession }))(
     "passes its kit: %s",

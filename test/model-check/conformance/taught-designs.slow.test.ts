@@ -5,18 +5,8 @@
  * @module
  */
 import { describe, expect, it } from "vitest"
-import { suites } from "../../../model-check/suites/index.ts"
 import { all } from "../../support/replay.ts"
 import { manualDesigns, tutorials } from "./subjects/taught-designs.ts"
-
-it("each violating configuration of a tutorial has a design", () => {
-  const taught = suites.filter(({ name }) => name.startsWith("tutorials/")).flatMap(({ configurations, name }) =>
-    configurations.filter(({ expected, name: row }) => expected.verdict === "violated" && !row.startsWith("sabotage-"))
-      .map((one) => `${name}/${one.name}`)
-  )
-  const designs = tutorials.flatMap(({ bugs, name }) => Object.keys(bugs).map((bug) => `${name}/${bug}`))
-  expect(new Set(designs)).toEqual(new Set(taught))
-})
 
 const families = [...tutorials, ...manualDesigns]
 

@@ -9,7 +9,7 @@ import { instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { reaching } from "../../support/reaching.ts"
 import { models, replay } from "../../support/replay.ts"
-import { nodeProof, proofsOf, sourceOf, translationOf } from "./modules.ts"
+import { nodeProof, proofsOf, translationOf } from "./modules.ts"
 import { code, expand, focusedCode, handlersOf, snapshots } from "./random-code.ts"
 import { choices } from "./random-protocol.ts"
 import { SUBSET } from "./subset.ts"
@@ -49,11 +49,6 @@ const compare = async (
 }
 
 describe("the documented subset", () => {
-  it("has the rows for which there are examples", () => {
-    const [table] = /\| supported \|\n(?: \* \|.*\n)+/.exec(sourceOf("src/system/proof/language.ts"))!
-    expect(table.match(/(?<=^ \* \| )\w[^|]*(?= \|)/gm)).toEqual(Object.keys(SUBSET))
-  })
-
   it.each(Object.entries(SUBSET))(
     "%s: each example is translated, and agrees with plain evaluation",
     async (_, row) => {

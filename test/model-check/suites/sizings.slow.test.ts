@@ -19,12 +19,6 @@ const differencesOf = (rows: ReadonlyArray<Configuration>) =>
     return differences(report, expected).map((one) => `${name}: ${one}`)
   })
 
-it("the core protocols and the token lock have a size", () => {
-  expect(sized.map(({ name }) => name).toSorted()).toEqual(
-    [...Object.keys(CORE_PROTOCOLS), "lock/token-lock"].toSorted(),
-  )
-})
-
 it("keeps the lemmas of the walks, unless --set may have broken their assumptions", () => {
   const raft = sized.find(({ name }) => name === "replication/raft-cluster")!
   const hasLemma = (hasSettings: boolean): boolean => {

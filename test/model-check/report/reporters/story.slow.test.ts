@@ -18,7 +18,6 @@ import { descriptionOf, pageText } from "../../../../model-check/report/text/des
 import { type Paint, plain } from "../../../../model-check/report/text/paint.ts"
 import { wrapText } from "../../../../model-check/report/text/wrap.ts"
 import type { ProtocolPage } from "../../../../model-check/suite-definition/protocol-page.ts"
-import { CORE_PROTOCOLS } from "../../../../model-check/suites/core-protocols.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { connections, machine, named, system, unordered } from "../../../../src/index.ts"
 import type { AnyNetwork } from "../../../../src/system/environment/network.ts"
@@ -173,17 +172,6 @@ describe("the report of a shipped row", () => {
     ["service/deadline/sabotage-never-stops", /reaches its deadline, but does not stop/],
   ])("tells what really happens in %s", (target, sentence) => {
     expect(textOf(shipped(target))).toMatch(sentence)
-  })
-
-  it("can give the meaning of every property that a core protocol's row violates", () => {
-    const unexplained = Object.keys(CORE_PROTOCOLS).map(suiteOf).flatMap(({ configurations, name, page }) =>
-      configurations.flatMap(({ expected }) =>
-        expected.verdict === "violated" && page?.claims?.[expected.property] === undefined
-          ? `${name}: ${expected.property}`
-          : []
-      )
-    )
-    expect(unexplained).toEqual([])
   })
 })
 

@@ -11,19 +11,24 @@ const WITHOUT_ADDRESS = [
 
 describe("the sources of the suites", () => {
   it("each have a link", () => {
-    expect(suites.filter(({ source }) => !sourceMarkup(source).includes("<a href=\"http")).map(({ name }) => name))
-      .toEqual([])
+    const unlinked = suites.filter(({ source }) => !sourceMarkup(source).includes("<a href=\"http"))
+    expect(unlinked.map(({ name }) => name), "add the address to docs/generator/publications.ts").toEqual([])
   })
 
   it("link every dated work, except those without a known address", () => {
     const unlinked = suites.flatMap(({ source }) =>
       sourceMarkup(source).replaceAll(/<a .*?<\/a>/g, ";").match(/[^,;]*\b(19|20)\d\d\b\)?/g) ?? []
     )
-    expect(unlinked.map((work) => work.trim())).toEqual(WITHOUT_ADDRESS)
+    expect(
+      unlinked.map((work) => work.trim()),
+      "add the address to docs/generator/publications.ts, or the work to WITHOUT_ADDRESS in this file",
+    ).toEqual(WITHOUT_ADDRESS)
   })
 
   it("cite every listed publication", () => {
-    expect(Object.keys(PUBLICATIONS).filter((citation) => !suites.some(({ source }) => source.includes(citation))))
-      .toEqual([])
+    const uncited = Object.keys(PUBLICATIONS).filter((citation) =>
+      !suites.some(({ source }) => source.includes(citation))
+    )
+    expect(uncited, "remove these from docs/generator/publications.ts").toEqual([])
   })
 })

@@ -1,10 +1,10 @@
-import { expect, it } from "vitest"
-import { isFuzzed } from "../../../model-check/suite-definition/expected.ts"
-import type { Configuration } from "../../../model-check/suite-definition/suite.ts"
-import { suites } from "../../../model-check/suites/index.ts"
-
-/** Load balancers are not distributed, and published specifications and tutorials are not our protocols. */
-const PROTOCOLS = /^(commit|consensus|lock|replication|service)\//
+/**
+ * Recognises the configurations that have five nodes.
+ *
+ * @module
+ */
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 
 /** The constants that count nodes. The first that a suite has counts. */
 const NODES = [
@@ -28,7 +28,7 @@ const nodesOf = (constants: Configuration["constants"]): number | undefined =>
     NODES.map((name) => constants[name]).find((value) => typeof value === "number")
 
 /** Whether a configuration explores five nodes exhaustively, or fuzzes five processes with a witness. */
-const coversFive = ({ constants, expected, long = false, model }: Configuration): boolean => {
+export const coversFive = ({ constants, expected, long = false, model }: Configuration): boolean => {
   if (expected.verdict !== "holds" || long) return false
   const nodes = nodesOf(constants)
   if (!isFuzzed(expected)) return nodes !== undefined && nodes >= 5
@@ -37,8 +37,3 @@ const coversFive = ({ constants, expected, long = false, model }: Configuration)
   return Math.max(nodes ?? 5, processes.length) >= 5 &&
     Object.values(properties).some(({ kind }) => kind === "reachable")
 }
-
-it("every protocol has a configuration with five nodes", () => {
-  const lacking = suites.filter(({ configurations, name }) => PROTOCOLS.test(name) && !configurations.some(coversFive))
-  expect(lacking.map(({ name }) => name)).toEqual([])
-})

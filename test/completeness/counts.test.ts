@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
-import { suites } from "../../../model-check/suites/index.ts"
-import { measuredCounts } from "../../../model-check/suites/measured-counts.ts"
-import { isCounted } from "../suite-tiers.ts"
+import { suites } from "../../model-check/suites/index.ts"
+import { measuredCounts } from "../../model-check/suites/measured-counts.ts"
+import { isCounted } from "../model-check/suite-tiers.ts"
 
 const counted = suites.flatMap(({ configurations, name }) =>
   configurations.filter(isCounted).map((one) => [`${name}/${one.name}`, one] as const)

@@ -1,0 +1,77 @@
+/** The text that the site and the terminal need for each suite. */
+import { describe, expect, it } from "vitest"
+import { SYMPTOMS } from "../../docs/generator/symptoms.ts"
+import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
+import { suites } from "../../model-check/suites/index.ts"
+
+const words = (text: string): number => text.split(/\s+/).filter((word) => word !== "").length
+
+it("every suite has a page", () => {
+  const lacking = suites.filter(({ page }) => page === undefined).map(({ name }) => name)
+  expect(lacking, "write NAME.page.ts beside the suite, and pass it as the suite's `page`").toEqual([])
+})
+
+const pages = suites.flatMap(({ configurations, name, page }) =>
+  page === undefined ? [] : [[name, page, configurations] as const]
+)
+
+describe.each(pages)("model-check/suites/%s.page.ts", (_, page, rows) => {
+  const stories = Object.values(page.configurations).flatMap(({ story }) => story ?? [])
+
+  it("is short", () => {
+    const { assumes, costs = "", doesNotPromise, promises, purpose, surprise } = page
+    const limits = [
+      [30, [purpose]],
+      [25, [surprise]],
+      [50, [promises, assumes, doesNotPromise, costs]],
+      [10, stories.map(({ title }) => title)],
+      [35, stories.map(({ why }) => why)],
+    ] as const
+    for (const [limit, texts] of limits) {
+      expect.soft(texts.filter((text) => words(text) > limit), `shorten these to ${limit} words`).toEqual([])
+    }
+  })
+
+  it("has failure stories", () => {
+    const ids = stories.map(({ id }) => id)
+    expect(ids, "give a violating row a `story` under `configurations`").not.toEqual([])
+    expect(ids, "give each story its own `id`").toEqual([...new Set(ids)])
+  })
+
+  it("refers only to existing configurations", () => {
+    const mentioned = [...Object.keys(page.configurations), ...page.good === undefined ? [] : [page.good.configuration]]
+    const unknown = mentioned.filter((name) => !rows.some((row) => row.name === name))
+    expect(unknown, "rename or remove these under `configurations` and `good`").toEqual([])
+  })
+
+  it("describes the scenario of each passing configuration", () => {
+    const lacking = rows.filter(({ expected, name }) =>
+      expected.verdict === "holds" && page.configurations[name]?.fails === undefined
+    )
+    expect(lacking.map(({ name }) => name), "give each row a description after its name, in the suite").toEqual([])
+  })
+
+  it("defines ballot and term where it first uses them", () => {
+    const { idea, purpose, ...rest } = page
+    const text = JSON.stringify([purpose, idea, rest])
+    const firstUses = ["ballot", "term"].flatMap((word) => new RegExp(`[ *]${word}s?\\b`).exec(text) ?? [])
+    expect(firstUses.filter((use) => !use.startsWith("*")), "define the word at its first use, in *italics*").toEqual(
+      [],
+    )
+  })
+
+  it("uses only symptoms that the index lists", () => {
+    const unlisted = stories.flatMap(({ troubles = [] }) => troubles).filter((symptom) =>
+      !Object.hasOwn(SYMPTOMS, symptom)
+    )
+    expect(unlisted, "add these to docs/generator/symptoms.ts").toEqual([])
+  })
+})
+
+it.each(pages.filter(([suite]) => suite in CORE_PROTOCOLS))(
+  "model-check/suites/%s.page.ts explains every property that a row violates",
+  (_, { claims = {} }, rows) => {
+    const violated = rows.flatMap(({ expected }) => expected.verdict === "violated" ? expected.property : [])
+    expect(violated.filter((property) => claims[property] === undefined), "add these to `claims`").toEqual([])
+  },
+)

@@ -1,0 +1,91 @@
+/**
+ * The configurations that a suite must have. These tests build every model, but search none.
+ *
+ * @module
+ */
+import { expect, it } from "vitest"
+import { checking, evidenceFor, strongest } from "../../docs/generator/evidence.ts"
+import { violationsOf } from "../../docs/generator/large-enough.ts"
+import { isPorted } from "../../docs/generator/subject.ts"
+import { pairwiseMatrix } from "../../model-check/suite-definition/pairwise.ts"
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
+import { budgetsOf, FAULT_KINDS, namesIn } from "../../model-check/suite-definition/witness.ts"
+import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
+import { suites } from "../../model-check/suites/index.ts"
+import { coversFive } from "./node-count.ts"
+
+/** Load balancers are not distributed, and published specifications and tutorials are not our protocols. */
+const DISTRIBUTED = /^(commit|consensus|lock|replication|service)\//
+
+/** The suites in which every property that the page explains needs a violation. */
+const REFERENCES = /^(commit|consensus|lock|balance|service)\/|redundant-workers|failover/
+
+/** `nobodyElseVotes` checks how a system is built. No bug in a process can add a participant. */
+const UNSEEDED: { readonly [suite: string]: ReadonlyArray<string> } = {
+  "commit/presumed-abort": ["nobodyElseVotes"],
+  "commit/three-phase-commit": ["nobodyElseVotes"],
+}
+
+/** A copy in which each model is built only once. The models are collected with it, so they slow no later test down. */
+const withBuiltModels = (suite: Suite): Suite => ({
+  ...suite,
+  configurations: suite.configurations.map((row) => {
+    const model = row.model(row.constants)
+    return { ...row, model: () => model }
+  }),
+})
+
+/** Every pair of features and fault kinds is covered by a witness, or excluded for a reason. */
+const expectPairs = (suite: Suite): void => {
+  const wrong = pairwiseMatrix(suite)
+    .filter(({ coveredBy, excluded }) => (coveredBy.length > 0) === (excluded !== undefined))
+    .map(({ excluded, names }) => `${names.join(" + ")} is ${excluded ? "covered but excluded" : "not covered"}`)
+  expect.soft(wrong, "name each pair either in a row's `covers`, or in the suite's `pairwise.excluded`").toEqual([])
+
+  for (const [names, why] of Object.entries(suite.pairwise?.excluded ?? {})) {
+    if (typeof why === "string") continue
+    const { constants, model } = suite.configurations.find(({ name }) => name === why.violated)!
+    const faults = namesIn(names).filter((name) => FAULT_KINDS.includes(name))
+    const missing = faults.filter((fault) => !budgetsOf(model(constants)).has(fault))
+    expect.soft(missing, `give ${why.violated} a budget for these faults, since it excludes ${names}`).toEqual([])
+  }
+}
+
+/** A property can fail, and passes at a size at which it could have failed. */
+const expectEvidence = (suite: Suite): void => {
+  const declared = suite.configurations.flatMap(({ constants, model }) => Object.keys(model(constants).properties))
+  const checked = [...new Set(declared)].filter((property) => checking(suite, property).length > 0)
+  const isViolated = (property: string): boolean => violationsOf(suite, property).length > 0
+
+  const tooSmall = checked.filter(isViolated).filter((property) => {
+    const isExplored = strongest(suite, checking(suite, property)).some(({ isFuzzed }) => !isFuzzed)
+    return evidenceFor(suite, property).every(({ isFuzzed }) => isFuzzed && isExplored)
+  })
+  expect.soft(tooSmall, "for each property, add an exhaustive row that holds and is as large as a violating one")
+    .toEqual([])
+
+  if (!REFERENCES.test(suite.name)) return
+  const unseeded = checked.filter((property) => suite.page?.claims?.[property] !== undefined && !isViolated(property))
+  expect.soft(unseeded, "add a seeded bug for each property, or a reason to UNSEEDED in this file").toEqual(
+    UNSEEDED[suite.name] ?? [],
+  )
+}
+
+it.each(suites.map((suite) => [suite.name, suite]))(
+  "model-check/suites/%s.ts has all the rows that it needs",
+  (name, shipped) => {
+    const suite = withBuiltModels(shipped)
+    const lacksFive = DISTRIBUTED.test(name) && !suite.configurations.some(coversFive)
+    expect.soft(lacksFive, "add a row with five nodes; a fuzzed one also needs `covers` or a `reachable` property")
+      .toBe(false)
+    // Ports of public specifications and the code of tutorials are fixed by their sources.
+    if (!isPorted(suite) && !name.startsWith("tutorials/")) expectPairs(suite)
+    expectEvidence(suite)
+  },
+)
+
+it("the core protocols and the token lock have a size", () => {
+  const sized = suites.filter(({ size }) => size !== undefined).map(({ name }) => name)
+  expect(sized.toSorted(), "give each core suite a `size`, and name any other suite with one in this test")
+    .toEqual([...Object.keys(CORE_PROTOCOLS), "lock/token-lock"].toSorted())
+})
