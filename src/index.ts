@@ -33,7 +33,7 @@ export type { CounterAbstraction, CounterOwners } from "./model/reduction/counte
 export { symmetric } from "./model/reduction/symmetric.ts"
 export type { AppliedRules, Correction, ProcessRules } from "./model/shipped-rules.ts"
 export * from "./model/trace.ts"
-export { encode } from "./model/values/encoding.ts"
+export { encode, isSameValue } from "./model/values/encoding.ts"
 export * from "./model/variables/domain.ts"
 export { sampled } from "./model/variables/sampled.ts"
 export * from "./model/variables/variable.ts"

@@ -18,7 +18,10 @@ const guaranteeOf = (subject: Subject): string => {
   return `<p class="guarantee"><b>${escaped(titleOf(subject))}.</b> ${inline(withoutLinks(summary))} ${link}.</p>`
 }
 
-/** The guarantees of the protocols whose main files export these entries. Shared parts link to their family. */
+/**
+ * The guarantees of the protocols whose main files or constructors export these entries. Shared parts link to their
+ * family.
+ */
 export const guaranteesMarkup = (
   module: string,
   entries: ReadonlyArray<Entry>,
@@ -27,9 +30,9 @@ export const guaranteesMarkup = (
   const family = module.replace("touchstone/", "")
   const folder = family.startsWith("spec/") ? `${family}/` : `src/${family}/`
   const exportsOf = ({ files }: Subject): ReadonlyArray<string> =>
-    files.filter(({ path, title }) => title !== undefined && path.startsWith(folder)).flatMap(({ exported }) =>
-      exported
-    )
+    files.filter(({ path }) => path.startsWith(folder))
+      .filter(({ path, title }) => title !== undefined || path.endsWith("/constructors.ts"))
+      .flatMap(({ exported }) => exported)
   const own = subjects.filter((subject) => entries.some(({ name }) => exportsOf(subject).includes(name)))
   if (own.length > 0) return own.map(guaranteeOf).join("\n")
   return subjects.some(({ suite }) => suite?.page?.group === family)

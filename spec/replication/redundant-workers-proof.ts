@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { redundantWorkersProcesses } from "../../src/replication/redundant-workers.ts"
+import { redundantWorkersProcesses } from "../../src/replication/redundant-workers/constructors.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**

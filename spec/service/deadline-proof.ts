@@ -8,7 +8,8 @@
  */
 import { Schema } from "effect"
 import { callTimer } from "../../src/service/call.ts"
-import { deadlineProcesses, minAllowance } from "../../src/service/deadline.ts"
+import { minAllowance } from "../../src/service/deadline.ts"
+import { deadlineProcesses } from "../../src/service/deadline/constructors.ts"
 import { ghost, type GhostStep } from "../../src/system/process/ghost.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"

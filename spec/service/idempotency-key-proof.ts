@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { idempotencyKeyProcesses } from "../../src/service/idempotency-key.ts"
+import { idempotencyKeyProcesses } from "../../src/service/idempotency-key/constructors.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { countingObject } from "./counting-object.ts"
 

@@ -6,8 +6,9 @@
  *
  * @module
  */
-import { sagaProcesses, type SagaStep } from "../../src/service/saga.ts"
-import { stepOf } from "../../src/service/saga/participant.ts"
+import { stepOf } from "../../src/service/saga.ts"
+import { sagaProcesses } from "../../src/service/saga/constructors.ts"
+import type { SagaStep } from "../../src/service/saga/step.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 

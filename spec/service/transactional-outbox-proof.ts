@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { outboxProcesses } from "../../src/service/transactional-outbox.ts"
+import { outboxProcesses } from "../../src/service/transactional-outbox/constructors.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { countingObject } from "./counting-object.ts"
 

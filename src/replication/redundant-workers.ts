@@ -34,17 +34,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../model/validation/options.ts"
-import { names } from "../model/variables/domain.ts"
-import { named } from "../system/blueprint.ts"
-import type { Network } from "../system/environment/network.ts"
-import { type Budget, budget } from "../system/faults/budget.ts"
-import type { Faults } from "../system/faults/fault.ts"
 import { backOff } from "../system/process/back-off.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
-import { byTag, withSubjects } from "../system/process/subjects.ts"
-import { system } from "../system/system.ts"
+import type { Ticks } from "../system/process/ticks.ts"
 
 /**
  * The messages between workers and the service.
@@ -65,22 +58,8 @@ export const TaskMessage = Schema.TaggedUnion({
  */
 export type KeyOf = "task" | "worker" | "attempt" | "nothing"
 
-/**
- * The service that performs the task, and stores the request's key in the same step.
- *
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { taskService } from "touchstone/replication"
- *
- * const again = { _tag: "Message", message: { _tag: "Perform", key: "task" } } as const
- * const reaction = react("service", taskService(), { performed: 1, keys: ["task"] }, again, { now: 0, from: "w2" })
- * reaction._tag === "Next" && reaction.state.performed // => 1
- * ```
- *
- * @category Redundant workers
- */
-export const taskService = () => {
+/** The rules of the service. `taskService`, in `redundant-workers/constructors.ts`, deploys them. */
+export const taskServiceRules = () => {
   const { next, process, send } = machine({
     durable: {
       /** The number of times that it has performed the task. */
@@ -90,7 +69,7 @@ export const taskService = () => {
     },
     messages: TaskMessage,
   })
-  const rules = process({
+  return process({
     initial: { performed: 0, keys: [] },
     receive: {
       /**
@@ -106,7 +85,6 @@ export const taskService = () => {
     },
     observed: ["performed"],
   })
-  return withSubjects(rules, byTag)
 }
 
 const worker = machine({
@@ -120,43 +98,17 @@ const worker = machine({
   timers: ["restart"],
 })
 
-/**
- * A worker with its supervisor. It requests the task at the start, after each crash, and whenever the timer `restart`
- * fires, until it learns that the task is done.
- *
- * @throws InvalidBudget; InvalidDefinition when the backoff bounds are not positive integers with `min` ≤ `max`.
- *
- * @example
- * ```ts
- * import { supervisedWorker } from "touchstone/replication"
- *
- * const worker = supervisedWorker({ self: "w1", service: "service", backOff: { min: 10, max: 360 } })
- * worker.start.commands[1] // => { _tag: "SetTimer", timer: "restart", after: 10 }
- * ```
- *
- * @category Redundant workers
- */
-export const supervisedWorker = (
-  definition: {
-    /** Its own name. */
-    readonly self: string
-    /** The name of the service that it calls. */
-    readonly service: string
-    /** The source of the idempotency key. Defaults to `"task"`. */
-    readonly keyOf?: KeyOf
-    /** The maximum number of attempts. Unbounded by default. */
-    readonly attempts?: Budget
-    /** The first wait (`min`) and the longest (`max`), in ticks. */
-    readonly backOff?: { readonly min: number; readonly max: number }
-  },
-) => {
-  const { attempts = "unbounded", backOff: bounds, keyOf = "task", self, service } = knownOptions(
-    "supervisedWorker",
-    definition,
-    ["self", "service", "keyOf", "attempts", "backOff"],
-  )
-  const limit = budget("attempts", attempts)
-  const maxAttempts = limit === "unbounded" ? Infinity : limit
+/** The rules of a worker. `supervisedWorker`, in `redundant-workers/constructors.ts`, deploys them. */
+export const supervisedWorkerRules = (settings: {
+  readonly self: string
+  readonly service: string
+  readonly keyOf: KeyOf
+  /** The maximum number of attempts, or `Infinity`. */
+  readonly maxAttempts: number
+  /** The first wait (`min`) and the longest (`max`), in ticks. Both default to 1. */
+  readonly backOff?: Ticks | undefined
+}) => {
+  const { backOff: bounds, keyOf, maxAttempts, self, service } = settings
   const wait = backOff("a worker", bounds)
   const { cancelTimer, next, process, send, setTimer } = worker
   type State = MachineState<typeof worker>
@@ -177,7 +129,7 @@ export const supervisedWorker = (
     )
   }
 
-  const rules = process({
+  return process({
     initial: { attempts: 0, isDone: false },
     start: startAttempt,
     receive: {
@@ -187,60 +139,5 @@ export const supervisedWorker = (
     timers: { restart: startAttempt },
     exhausted: ({ attempts, isDone }) => !isDone && attempts >= maxAttempts,
     observed: ["isDone"],
-  })
-  return withSubjects(rules, byTag)
-}
-
-/** The processes of `redundantWorkers`. Its proof uses the same function, with an unknown number of names. */
-export const redundantWorkersProcesses = <N extends string>(
-  workers: ReadonlyArray<N>,
-  keyOf: KeyOf,
-  attempts: Budget,
-) =>
-  [
-    named("service", taskService()),
-    ...workers.map((self) => named(self, supervisedWorker({ self, service: "service", keyOf, attempts }))),
-  ] as const
-
-/**
- * A system of workers `w1`, `w2`, … that request one task from a `service`.
- *
- * @example
- * ```ts
- * import { unordered } from "touchstone"
- * import { redundantWorkers } from "touchstone/replication"
- *
- * const { definition } = redundantWorkers({ workers: 2, keyOf: "task", attempts: 2, network: unordered() })
- * definition.processes.map(({ name }) => name) // => ["service", "w1", "w2"]
- * ```
- *
- * @category Redundant workers
- */
-export const redundantWorkers = (definition: {
-  /** The number of workers. */
-  readonly workers: number
-  /** The source of the idempotency key. */
-  readonly keyOf: KeyOf
-  /** The maximum number of attempts of each worker. */
-  readonly attempts: Budget
-  /** The network between the processes. */
-  readonly network: Network
-  /** The faults that may happen. Defaults to none. */
-  readonly faults?: Faults
-}) => {
-  const { attempts, faults = {}, keyOf, network, workers } = knownOptions("redundantWorkers", definition, [
-    "workers",
-    "keyOf",
-    "attempts",
-    "network",
-    "faults",
-  ])
-  return system({
-    options: definition,
-    name: "redundant workers",
-    processes: redundantWorkersProcesses(names("w", workers), keyOf, attempts),
-    network,
-    faults,
-    symmetric: [names("w", workers)],
   })
 }

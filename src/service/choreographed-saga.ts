@@ -42,8 +42,9 @@ import { machine, type MachineCommand, type MachineState } from "../system/proce
 import { withSettings } from "../system/process/with-settings.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
 import { system } from "../system/system.ts"
+import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga.ts"
+import { guardedStep } from "./saga/guarded-step.ts"
 import { SagaMessage, SagaOutcome } from "./saga/message.ts"
-import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga/participant.ts"
 import { InvalidSaga, ownSteps, type SagaStep, sagaSteps, validateServices } from "./saga/step.ts"
 
 /** The execution or the compensation of the step with the index `at`. */
@@ -139,7 +140,7 @@ export const choreographedParticipant = (
   }
 
   const attempt = (log: Log, { action, at, saga }: Task) =>
-    (action === "do" ? doStep : undoStep)(log, saga, stepsOf(saga)[at])
+    (action === "do" ? doStep : undoStep)(log, saga, guardedStep(stepsOf(saga)[at]))
 
   /** Completes the oldest task in the inbox that can run, and repeats, since that task may have enabled others. */
   const drainInbox = (log: Log): Next<Log, MachineCommand<typeof participant>> => {

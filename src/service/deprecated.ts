@@ -10,8 +10,8 @@ export {
 export {
   /** @deprecated Use `minKeyLifetime`. */
   minKeyLifetime as leastKeyLife,
-} from "./idempotency-key.ts"
+} from "./idempotency-key/constructors.ts"
 export {
   /** @deprecated Use `maxCalls`. */
   maxCalls as mostCalls,
-} from "./retry-budget.ts"
+} from "./retry-budget/constructors.ts"

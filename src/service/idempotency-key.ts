@@ -46,30 +46,13 @@
  *
  * @module
  */
-import { Data, Predicate, Schema } from "effect"
-import { tryApply } from "../history/failed-operation.ts"
+import { Predicate, Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
-import { knownOptions } from "../model/validation/options.ts"
-import { withCurrentNames } from "../model/validation/renamed-options.ts"
-import { groupBy } from "../model/validation/runtime-support.ts"
-import { encode, isSameValue } from "../model/values/encoding.ts"
-import { names, range } from "../model/variables/domain.ts"
-import { named } from "../system/blueprint.ts"
-import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
-import type { AnyNetwork } from "../system/environment/network.ts"
-import { atMost, type Budget } from "../system/faults/budget.ts"
-import type { Faults } from "../system/faults/fault.ts"
+import { isSameValue } from "../model/values/encoding.ts"
 import { backOff } from "../system/process/back-off.ts"
-import { andThen, type Context, ignore } from "../system/process/process.ts"
+import { andThen, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
-import { withSubjects } from "../system/process/subjects.ts"
-import { type Ticks, wholeTicks } from "../system/process/ticks.ts"
-import { withSettings } from "../system/process/with-settings.ts"
-import { resolveSettings } from "../system/rules/settings.ts"
-import { system } from "../system/system.ts"
-import { isPerClient, type KeyScope } from "./key-scope.ts"
-
-export type { KeyScope } from "./key-scope.ts"
+import type { Ticks } from "../system/process/ticks.ts"
 
 /**
  * The messages between clients and a service that supports idempotency keys.
@@ -127,81 +110,38 @@ const Done = Schema.Struct({
   until: Schema.NullOr(Schema.Int),
 })
 
-/**
- * A service that executes each request at most once per key. The effect is an operation on an object, such as charging
- * an account or appending to a log.
- *
- * @throws InvalidDefinition when the life is not a positive integer, or the scope is unknown.
- *
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { appendLog } from "touchstone/oracle"
- * import { keyedService } from "touchstone/service"
- *
- * const service = keyedService({ object: appendLog() })
- * const charge = { _tag: "Append", value: "charge Ann" }
- * const again = { _tag: "Message", message: { _tag: "KeyedRequest", key: "k1", request: charge } } as const
- * const done = { key: "k1", request: charge, result: { _tag: "AppendOk", offset: 0 }, until: null }
- * const state = { ...service.start.state, object: ["charge Ann"], done: [done] }
- * const reaction = react("service", service, state, again, { now: 0, from: "ann" })
- * reaction._tag === "Next" && reaction.state.object // => ["charge Ann"]
- * ```
- *
- * @category Idempotency keys
- */
-export const keyedService = (
-  definition: {
-    /** The object that the requests change. Its state must be JSON. An operation that throws has no effect. */
-    readonly object: SequentialObject<any, any, any>
-    /** The ticks for which a key is stored after its request completes. By default, it never expires. */
-    readonly life?: number
-    /**
-     * Executes a request in the step in which it arrives. By default, the service claims the key first and works later,
-     * so other requests can arrive in between.
-     */
-    readonly immediate?: boolean
-    /**
-     * Whether an operation that throws has the result `{ _tag: "OperationFailed", error }`, which retries receive too.
-     * Otherwise the service does not respond, and executes the next retry, as a consumer of events must. Defaults to
-     * true, unless the service is `immediate`.
-     */
-    readonly storesFailures?: boolean
-    /** @deprecated Use `immediate`. */
-    readonly atOnce?: boolean
-    /** The scope in which a key is unique. Defaults to `"client"`. */
-    readonly keyScope?: KeyScope
+const server = machine({
+  durable: {
+    /** The application's data. */
+    object: Schema.Json,
+    /** The completed requests, with their keys and results. */
+    done: Schema.Array(Done),
   },
-) => {
-  const { immediate = false, keyScope = "client", life, object, storesFailures = !immediate } = knownOptions(
-    "keyedService",
-    withCurrentNames("keyedService", definition, { atOnce: "immediate" }),
-    [
-      "object",
-      "life",
-      "immediate",
-      "storesFailures",
-      "keyScope",
-    ],
-  )
-  if (life !== undefined) wholeTicks("the life of a key", life, 1)
-  const isScoped = isPerClient(keyScope)
-  const service = machine({
-    durable: {
-      /** The application's data. */
-      object: Schema.Json,
-      /** The completed requests, with their keys and results. */
-      done: Schema.Array(Done),
-    },
-    volatile: {
-      /** The requests in progress, oldest first. Each has claimed its key. */
-      working: Schema.Array(Claim),
-    },
-    messages: KeyedMessage,
-    timers: ["work"],
-  })
-  const { next, process, send, setTimer } = service
-  type State = MachineState<typeof service>
+  volatile: {
+    /** The requests in progress, oldest first. Each has claimed its key. */
+    working: Schema.Array(Claim),
+  },
+  messages: KeyedMessage,
+  timers: ["work"],
+})
+
+/** The rules of the service. `keyedService`, in `idempotency-key/constructors.ts`, deploys them. */
+export const keyedServiceRules = (settings: {
+  /** The object that the requests change. An operation that fails returns the same state, and `OperationFailed`. */
+  readonly object: Pick<SequentialObject<any, any, any>, "initial" | "apply">
+  /** The ticks for which a key is stored after its request completes. By default, it never expires. */
+  readonly life?: number | undefined
+  /** Whether it executes a request in the step in which it arrives, instead of claiming the key first. */
+  readonly immediate: boolean
+  /** Whether `OperationFailed` is stored like any other result. Otherwise the next retry is executed. */
+  readonly storesFailures: boolean
+  /** Whether each client has its own keys. */
+  readonly isScoped: boolean
+}) => {
+  const { immediate, isScoped, life, object, storesFailures } = settings
+  const { next, process, send, setTimer } = server
+  type State = MachineState<typeof server>
+  type Context = { readonly now: number }
 
   /** The completed requests whose keys have not expired. */
   const unexpired = ({ done }: State, context: Context) =>
@@ -209,7 +149,7 @@ export const keyedService = (
 
   /** The effect and its key are written in one step: one transaction. */
   const perform = (state: State, { client, key, request }: typeof Claim.Type, context: Context) => {
-    const [after, result] = tryApply(object, state.object, request)
+    const [after, result] = object.apply(state.object, request)
     // Reporting a failure without storing it would be wrong, since a duplicate of the request could still succeed.
     if (!storesFailures && after === state.object && Predicate.isTagged(result, "OperationFailed")) return next(state)
     const until = life === undefined ? null : context.now + life
@@ -223,7 +163,7 @@ export const keyedService = (
     )
   }
 
-  const handlers = process({
+  return process({
     initial: { object: object.initial, done: [], working: [] },
     receive: {
       /**
@@ -270,8 +210,6 @@ export const keyedService = (
     },
     observed: ["object"],
   })
-  const responding = withSubjects(handlers, ({ _tag, key }) => `${_tag} ${key}`)
-  return immediate ? responding : withSettings(responding, resolveSettings("keyedService"))
 }
 
 const client = machine({
@@ -285,59 +223,18 @@ const client = machine({
   timers: ["retry"],
 })
 
-/**
- * A client's retry policy: the maximum number of attempts between two restarts, and the
- * {@link touchstone!backOff | backoff} between them.
- *
- * @category Idempotency keys
- */
-export interface Attempts {
-  /** The maximum number of attempts between two restarts. Unbounded by default. */
-  readonly attempts?: Budget
+/** The rules of a client. `keyedClient`, in `idempotency-key/constructors.ts`, deploys them. */
+export const keyedClientRules = (settings: {
+  readonly service: string
+  readonly key: string
+  readonly request: Schema.Json
+  /** The maximum number of attempts between two restarts, or `Infinity`. */
+  readonly maxAttempts: number
   /** The first wait (`min`) and the longest (`max`), in ticks. Both default to 1. */
-  readonly backOff?: Ticks
-}
-
-const maxAttemptsOf = ({ attempts = "unbounded" }: Attempts): number => atMost("attempts", attempts)
-
-const waitOf = ({ backOff: bounds }: Attempts) => backOff("a client", bounds)
-
-/**
- * A client with a single request. It sends the request at the start, after each crash, and whenever the timer `retry`
- * fires, always with the same key, until the request is completed or rejected.
- *
- * @throws InvalidBudget; InvalidDefinition when the backoff bounds are not positive integers with `min` ≤ `max`.
- *
- * @example
- * ```ts
- * import { keyedClient } from "touchstone/service"
- *
- * const client = keyedClient({ service: "payments", key: "order 7", request: { charge: 25 } })
- * client.start.commands[0]
- * // => { _tag: "Send", to: "payments", message: { _tag: "KeyedRequest", key: "order 7", request: { charge: 25 } } }
- * ```
- *
- * @category Idempotency keys
- */
-export const keyedClient = (
-  definition: Attempts & {
-    /** The name of the service that it calls. */
-    readonly service: string
-    /** The idempotency key of all its attempts. */
-    readonly key: string
-    /** The request that it sends. */
-    readonly request: Schema.Json
-  },
-) => {
-  const { key, request, service, ...attempts } = knownOptions("keyedClient", definition, [
-    "attempts",
-    "backOff",
-    "service",
-    "key",
-    "request",
-  ])
-  const maxAttempts = maxAttemptsOf(attempts)
-  const wait = waitOf(attempts)
+  readonly backOff?: Ticks | undefined
+}) => {
+  const { backOff: bounds, key, maxAttempts, request, service } = settings
+  const wait = backOff("a client", bounds)
   const { cancelTimer, next, process, send, setTimer } = client
   type State = MachineState<typeof client>
 
@@ -361,161 +258,12 @@ export const keyedClient = (
     const updated = { ...state, answer }
     return next(updated, isAnswered(updated) ? cancelTimer("retry") : [])
   }
-  const handlers = process({
+  return process({
     initial: { attempts: 0, answer: null },
     start: sendRequest,
     receive: { Completed: onResponse, InProgress: onResponse, KeyReused: onResponse },
     timers: { retry: sendRequest },
     exhausted: (state) => !isAnswered(state) && state.attempts >= maxAttempts,
     observed: ["answer"],
-  })
-  return withSettings(withSubjects(handlers, () => key), resolveSettings("keyedClient"))
-}
-
-/**
- * Monotonic clocks that may drift.
- *
- * @category Idempotency keys
- */
-export type KeyClock = Pick<Clock, "horizon" | "late" | "rate">
-
-/**
- * The minimum lifetime of a key that outlasts every retry: the time from the first attempt to the last, plus the
- * variation in message delay, plus one tick. Returns `Infinity` if the attempts or the delay are unbounded. Every
- * rounding is upwards, so the result is also safe in continuous time.
- *
- * This assumes that the client does not crash: a restarted client retries however late it is. If requests are queued
- * while the service is down, add the longest outage to the maximum delay.
- *
- * @param attempts - the client's retry policy.
- * @param delay - the bounds on message delay.
- *
- * @example
- * ```ts
- * import { minKeyLifetime } from "touchstone/service"
- *
- * // It sends attempts after 0, 10 and 30 seconds, and a message may take 5.
- * minKeyLifetime({ attempts: 3, backOff: { min: 10, max: 60 } }, {}, { min: 0, max: 5 }) // => 36
- * minKeyLifetime({}, {}, { min: 0, max: 5 }) // => Infinity
- * ```
- *
- * @category Idempotency keys
- */
-export const minKeyLifetime = (attempts: Attempts, clock: KeyClock, delay: Ticks | undefined): number => {
-  const { late, rate } = clockOf(clock)
-  const maxAttempts = maxAttemptsOf(attempts)
-  if (!Number.isFinite(maxAttempts) || delay === undefined) return Infinity
-  const wait = waitOf(attempts)
-  const waits = range(1, maxAttempts - 1).map((attempt) => Math.ceil((wait(attempt) + late) / rate.min))
-  return rate.max * (waits.reduce((sum, ticks) => sum + ticks, 0) + delay.max - delay.min) + 1
-}
-
-/**
- * A key can expire while its client is still retrying.
- *
- * @category Errors
- */
-export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
-  readonly life: number
-  /** The minimum safe lifetime, or `Infinity` if there is none. */
-  readonly least: number
-}> {
-  override get message(): string {
-    const remedy = this.least === Infinity
-      ? "bound the attempts of the client and the delay of the network"
-      : `give a life of ${this.least} or more`
-    return `a key that lives for ${this.life} ticks can expire before the last retry, which would take effect ` +
-      `again; ${remedy}, or set allowEarlyExpiry to accept that`
-  }
-}
-
-/** The processes of `idempotencyKey`. Its proof uses the same function, with an unknown number of names. */
-export const idempotencyKeyProcesses = <N extends string>(
-  clients: ReadonlyArray<N>,
-  requestOf: (client: N, index: number) => { readonly key: string; readonly request: Schema.Json },
-  attempts: Attempts,
-  service: Parameters<typeof keyedService>[0],
-) =>
-  [
-    named("service", keyedService(service)),
-    ...clients.map((name, index) =>
-      named(name, keyedClient({ service: "service", ...requestOf(name, index), ...attempts }))
-    ),
-  ] as const
-
-/**
- * A system of a `service` with idempotency keys, and clients `c1`, `c2`, … with one request each.
- *
- * @throws {@link KeyLifeTooShort}; InvalidBudget; InvalidDefinition when a time is not a positive integer.
- *
- * @example
- * ```ts
- * import { unordered } from "touchstone"
- * import { appendLog } from "touchstone/oracle"
- * import { idempotencyKey } from "touchstone/service"
- *
- * const charge = { key: "order 7", request: { _tag: "Append", value: "charge Ann" } }
- * const { definition } = idempotencyKey({ object: appendLog(), requests: [charge, charge], network: unordered({ loss: 1 }) })
- * definition.processes.map(({ name }) => name) // => ["service", "c1", "c2"]
- * ```
- *
- * @category Idempotency keys
- */
-export const idempotencyKey = <N extends AnyNetwork>(
-  definition:
-    & Attempts
-    & {
-      /** The object that the requests change. */
-      readonly object: SequentialObject<any, any, any>
-      /** For each client, its request and key. */
-      readonly requests: ReadonlyArray<{ readonly key: string; readonly request: Schema.Json }>
-      /** The ticks for which a key is stored after its request completes. By default, it never expires. */
-      readonly life?: number
-      /** Permits a `life` that is too short. */
-      readonly allowEarlyExpiry?: boolean
-      /** @deprecated Use `allowEarlyExpiry`. */
-      readonly mayBeForgotten?: boolean
-      /** The scope in which a key is unique. Defaults to `"client"`. */
-      readonly keyScope?: KeyScope
-      /** The network between the processes. */
-      readonly network: N
-      /** The processes' clocks. */
-      readonly clock?: KeyClock
-      /** The faults that may happen. Defaults to none. */
-      readonly faults?: Faults
-    },
-) => {
-  const {
-    clock,
-    faults = {},
-    keyScope = "client",
-    life,
-    allowEarlyExpiry = false,
-    network,
-    object,
-    requests,
-    ...attempts
-  } = knownOptions(
-    "idempotencyKey",
-    withCurrentNames("idempotencyKey", definition, { mayBeForgotten: "allowEarlyExpiry" }),
-    ["attempts", "backOff", "object", "requests", "life", "allowEarlyExpiry", "keyScope", "network", "clock", "faults"],
-  )
-  if (life !== undefined && !allowEarlyExpiry) {
-    const least = minKeyLifetime(attempts, clock ?? {}, network.delay)
-    if (life < least) throw new KeyLifeTooShort({ life, least })
-  }
-  const clients = names("c", requests.length)
-  return system({
-    options: definition,
-    name: "idempotency key",
-    processes: idempotencyKeyProcesses(clients, (_, index) => requests[index], attempts, {
-      object,
-      keyScope,
-      ...life !== undefined && { life },
-    }),
-    network,
-    ...clock !== undefined && { clock },
-    faults,
-    symmetric: [...groupBy(clients, (_, index) => encode(requests[index])).values()],
   })
 }

@@ -33,9 +33,9 @@ import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { machine } from "../system/process/shipped-machine.ts"
 import { KeyedMessage } from "./idempotency-key.ts"
-import { saga, type SagaStep } from "./saga.ts"
-import { STEP_KEYS } from "./saga/step.ts"
-import { transactionalOutbox } from "./transactional-outbox.ts"
+import { saga } from "./saga/constructors.ts"
+import { type SagaStep, STEP_KEYS } from "./saga/step.ts"
+import { transactionalOutbox } from "./transactional-outbox/constructors.ts"
 
 const starting = machine({ messages: KeyedMessage, replies: Schema.Json })
 

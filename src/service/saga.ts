@@ -43,26 +43,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../model/validation/options.ts"
-import { withCurrentNames } from "../model/validation/renamed-options.ts"
-import { encode } from "../model/values/encoding.ts"
-import { named } from "../system/blueprint.ts"
-import type { Clock } from "../system/environment/clock.ts"
-import type { AnyNetwork } from "../system/environment/network.ts"
-import type { Faults } from "../system/faults/fault.ts"
-import { andThen, type AnyProcess, defer, ignore, type MessageContext } from "../system/process/process.ts"
+import { andThen, defer, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
-import { withSubjects } from "../system/process/subjects.ts"
-import { wholeTicks } from "../system/process/ticks.ts"
-import { withSettings } from "../system/process/with-settings.ts"
-import { resolveSettings } from "../system/rules/settings.ts"
-import { system } from "../system/system.ts"
 import { SagaMessage, SagaOutcome } from "./saga/message.ts"
-import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga/participant.ts"
-import { ownSteps, type SagaStep, sagaSteps, STEP_KEYS, validateServices } from "./saga/step.ts"
-
-export { SagaMessage, SagaOutcome } from "./saga/message.ts"
-export { ifDone, InvalidSaga, type SagaStep, sagaSteps } from "./saga/step.ts"
+import { InvalidSaga, type SagaStep } from "./saga/step.ts"
 
 const orchestrator = machine({
   durable: {
@@ -76,47 +60,18 @@ const orchestrator = machine({
   replies: SagaOutcome,
 })
 
-/**
- * The orchestrator of one saga. The input `begin` starts it. It replies with the outcome, and again after each restart.
- *
- * @throws InvalidSaga when the steps do not form a valid saga; InvalidDefinition when a time is not a positive integer.
- *
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { sagaOrchestrator } from "touchstone/service"
- *
- * const take = { name: "take", service: "stock", does: (left: number) => left > 0 ? left - 1 : undefined }
- * const order = sagaOrchestrator({ saga: "order1", steps: [take] })
- * const reaction = react("order1", order, order.start.state, { _tag: "Input", input: "begin", args: {} }, { now: 0 })
- * reaction._tag === "Next" && reaction.commands[0]
- * // => { _tag: "Send", to: "stock", message: { _tag: "DoStep", saga: "order1", step: "take" } }
- * ```
- *
- * @category Sagas
- */
-export const sagaOrchestrator = (definition: {
+/** The rules of a saga's orchestrator. `sagaOrchestrator`, in `saga/constructors.ts`, deploys them. */
+export const sagaOrchestratorRules = (settings: {
   /** The name that identifies the saga to the services. */
   readonly saga: string
   /** The steps, in order. */
   readonly steps: ReadonlyArray<SagaStep>
-  /** The ticks between retries. Defaults to 1. */
-  readonly retry?: number
-  /**
-   * The ticks after which it aborts, if it still can. On ordered channels, a deadline needs participants with
-   * `dropsWaiting`.
-   */
-  readonly deadline?: number
+  /** The ticks between retries. */
+  readonly retry: number
+  /** The ticks after which it aborts, if it still can. */
+  readonly deadline?: number | undefined
 }) => {
-  const { deadline, retry = 1, saga, steps: given } = knownOptions("sagaOrchestrator", definition, [
-    "saga",
-    "steps",
-    "retry",
-    "deadline",
-  ], { steps: STEP_KEYS })
-  const steps = sagaSteps(given)
-  wholeTicks("the retry interval of an orchestrator", retry, 1)
-  if (deadline !== undefined) wholeTicks("the deadline of a saga", deadline, 1)
+  const { deadline, retry, saga, steps } = settings
   const { cancelTimer, input, next, process, reply, send, setTimer } = orchestrator
   type State = MachineState<typeof orchestrator>
 
@@ -157,7 +112,7 @@ export const sagaOrchestrator = (definition: {
   /** If this is step `at` of this saga, decrement `at`, enter `undoing` (`undone` at −1), and *proceed*. */
   const back = (state: State, response: Response) => isAt(state, response) ? backwards(state.at - 1) : ignore
 
-  const handlers = process({
+  return process({
     initial: { phase: "idle", at: -1 },
     /** Unless idle, *proceed*. Set any `deadline` if it *can abort*. */
     start: (state) => andThen(proceed(state), setDeadline),
@@ -179,78 +134,95 @@ export const sagaOrchestrator = (definition: {
       deadline: ({ at }) => backwards(at),
     },
   })
-  return withSettings(withSubjects(handlers, encode), resolveSettings("sagaOrchestrator"))
+}
+
+/** The durable state of a participant. */
+export const participantLog = {
+  /** The service's data, which its steps change. */
+  kept: Schema.Json,
+  /** The status of each step, by `saga: step`. A rejected step is also `undone`, since it has no effect. */
+  steps: Schema.Record(Schema.String, Schema.Literals(["done", "undone"])),
+}
+
+/** The type of {@link participantLog}. */
+export interface ParticipantLog {
+  readonly kept: Schema.Json
+  readonly steps: { readonly [step: string]: "done" | "undone" }
+}
+
+/** The key of a saga's step in the log. */
+export const stepOf = (saga: string, { name }: Pick<SagaStep, "name">): string => `${saga}: ${name}`
+
+/** The participant's updated log, or the reason why the request must be tried again. */
+type StepResult = ParticipantLog | "waits" | "threw"
+
+/** The result of a step or a compensation that has thrown. `saga/guarded-step.ts` catches the exception. */
+export const THREW: unique symbol = Symbol("threw")
+
+/** Executes a step, unless it was executed, rejected or compensated before. */
+export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepResult => {
+  const name = stepOf(saga, step)
+  if (log.steps[name] !== undefined) return log
+  const data = step.does(log.kept, saga)
+  if (data === defer) return "waits"
+  const hasFailed = data === undefined || data === THREW
+  if (hasFailed && step.isRetriable === true) return data === THREW ? "threw" : "waits"
+  return hasFailed
+    ? { ...log, steps: { ...log.steps, [name]: "undone" } }
+    : { kept: data, steps: { ...log.steps, [name]: "done" } }
+}
+
+/**
+ * Compensates a step if it was executed. It is recorded as undone in any case, since its request may still arrive.
+ *
+ * @throws {@link InvalidSaga} when it was executed and has no compensation.
+ */
+export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): StepResult => {
+  const name = stepOf(saga, step)
+  const steps = { ...log.steps, [name]: "undone" as const }
+  if (log.steps[name] !== "done") return { ...log, steps }
+  if (step.undoes === undefined) {
+    throw new InvalidSaga({ reason: `${step.service} cannot undo ${step.name}; give the step a compensation (undoes)` })
+  }
+  const data = step.undoes(log.kept, saga)
+  if (data === defer) return "waits"
+  return data === THREW ? "threw" : { kept: data, steps }
+}
+
+/**
+ * The step of this name.
+ *
+ * @param of - the service or the saga that has these steps, for the error.
+ * @throws {@link InvalidSaga} when there is none.
+ */
+export const namedStep = (of: string, steps: ReadonlyArray<SagaStep>, name: string): SagaStep => {
+  const step = steps.find((step) => step.name === name)
+  if (step !== undefined) return step
+  throw new InvalidSaga({
+    reason: `${of} has no step ${name}; expected one of: ${steps.map(({ name }) => name).join(", ") || "none"}`,
+  })
 }
 
 const participant = machine({ durable: participantLog, messages: SagaMessage })
 
-/**
- * A service that takes part in orchestrated sagas. It executes and compensates each of its steps at most once, and
- * repeats its response to a duplicate request.
- *
- * @throws InvalidSaga when two of its steps have the same name.
- *
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { sagaParticipant } from "touchstone/service"
- *
- * const take = { name: "take", service: "stock", does: (left: number) => left - 1, undoes: (left: number) => left + 1 }
- * const stock = sagaParticipant({ self: "stock", initialData: 5, steps: [take] })
- * const hear = (state: typeof stock.start.state, _tag: "DoStep" | "UndoStep") => {
- *   const message = { _tag, saga: "order1", step: "take" }
- *   const reaction = react("stock", stock, state, { _tag: "Message", message }, { now: 0, from: "order1" })
- *   return reaction._tag === "Next" ? reaction.state : state
- * }
- * const taken = hear(stock.start.state, "DoStep")
- * taken.kept // => 4
- * hear(taken, "DoStep").kept // => 4
- *
- * // The compensation has overtaken its step.
- * hear(hear(stock.start.state, "UndoStep"), "DoStep").kept // => 5
- * ```
- *
- * @category Sagas
- */
-export const sagaParticipant = (
-  definition:
-    & {
-      /** Its own name. */
-      readonly self: string
-      /** The steps of the sagas, of which it executes its own. */
-      readonly steps: ReadonlyArray<SagaStep>
-      /**
-       * Drops the request for a step that must wait, and relies on the orchestrator's retries. Set it if the channels
-       * are ordered and a saga has a deadline: by default the request is deferred, which would block the compensation
-       * behind it.
-       */
-      readonly dropsWaiting?: boolean
-    }
-    & ({
-      /** Its data before any step. */
-      readonly initialData: Schema.Json
-    } | {
-      /** @deprecated Use `initialData`. */
-      readonly keeps: Schema.Json
-    }),
-) => {
-  const { dropsWaiting, initialData, self, steps } = knownOptions(
-    "sagaParticipant",
-    withCurrentNames("sagaParticipant", definition, { keeps: "initialData" }),
-    ["self", "initialData", "steps", "dropsWaiting"],
-    {
-      steps: STEP_KEYS,
-    },
-  )
-  const own = ownSteps(self, steps)
+/** The rules of a service. `sagaParticipant`, in `saga/constructors.ts`, deploys them. */
+export const sagaParticipantRules = (settings: {
+  readonly self: string
+  /** The steps that this service executes. */
+  readonly steps: ReadonlyArray<SagaStep>
+  readonly initialData: Schema.Json
+  /** Drops a request that must wait. On an ordered channel, deferring it would block the compensation behind it. */
+  readonly dropsWaiting?: boolean | undefined
+}) => {
+  const { dropsWaiting, initialData, self, steps } = settings
   const { next, process, send } = participant
   const answering = (change: typeof doStep, otherwise: "StepRefused" | "StepUndone") =>
   (
     log: MachineState<typeof participant>,
     { saga, step: name }: { readonly saga: string; readonly step: string },
-    { from }: MessageContext,
+    { from }: { readonly from: string },
   ) => {
-    const step = namedStep(self, own, name)
+    const step = namedStep(self, steps, name)
     const after = change(log, saga, step)
     if (after === "waits") return dropsWaiting ? ignore : defer
     // The orchestrator retries. Deferring would store each retry for as long as the error lasts.
@@ -258,7 +230,7 @@ export const sagaParticipant = (
     const isDone = after.steps[stepOf(saga, step)] === "done"
     return next(after, send(from, { _tag: isDone ? "StepDone" : otherwise, saga, step: name }))
   }
-  const handlers = process({
+  return process({
     initial: { kept: initialData, steps: {} },
     receive: {
       /**
@@ -275,86 +247,5 @@ export const sagaParticipant = (
       UndoStep: answering(undoStep, "StepUndone"),
     },
     observed: ["kept", "steps"],
-  })
-  const responding = withSubjects(handlers, encode)
-  // Without the option, nothing says that the rule applies. With it, a stored run may still be from before the rule.
-  if (dropsWaiting === undefined) return responding
-  const settings = resolveSettings("sagaParticipant", dropsWaiting ? {} : { dropsWaiting })
-  return withSettings(responding, settings, (earlier): AnyProcess => sagaParticipant({ ...definition, ...earlier }))
-}
-
-/** The processes of `saga`. Its proof uses the same function, with an unknown number of names. */
-export const sagaProcesses = <G extends string, S extends string>(
-  sagas: ReadonlyArray<readonly [G, ReadonlyArray<SagaStep>]>,
-  services: ReadonlyArray<readonly [S, Schema.Json]>,
-  { deadline, dropsWaiting, steps: all }: {
-    readonly steps: ReadonlyArray<SagaStep>
-    readonly deadline: number | undefined
-    readonly dropsWaiting: boolean
-  },
-) =>
-  [
-    ...sagas.map(([saga, steps]) =>
-      named(saga, sagaOrchestrator({ saga, steps, ...deadline !== undefined && { deadline } }))
-    ),
-    ...services.map(([self, initialData]) =>
-      named(self, sagaParticipant({ self, initialData, steps: all, ...dropsWaiting && { dropsWaiting } }))
-    ),
-  ] as const
-
-/**
- * A system of sagas, each with its own orchestrator, and the participating services.
- *
- * @throws InvalidSaga when steps do not form a valid saga, name an unknown service, or share a name within a service.
- *
- * @example
- * ```ts
- * import { unordered } from "touchstone"
- * import { saga } from "touchstone/service"
- *
- * const take = { name: "take", service: "stock", does: (left: number) => left - 1, undoes: (left: number) => left + 1 }
- * const charge = { name: "charge", service: "payment", does: (account: number) => account > 0 ? account - 1 : undefined }
- * const { definition } = saga({
- *   sagas: { order1: [take, charge], order2: [take, charge] },
- *   services: { stock: 5, payment: 1 },
- *   network: unordered(),
- * })
- * definition.processes.map(({ name }) => name) // => ["order1", "order2", "stock", "payment"]
- * ```
- *
- * @category Sagas
- */
-export const saga = (definition: {
-  /** The steps of each saga, by its name. */
-  readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
-  /** The initial data of each service, by its name. */
-  readonly services: { readonly [service: string]: Schema.Json }
-  /** The ticks after which each saga aborts, if it still can. */
-  readonly deadline?: number
-  /** The network between the processes. */
-  readonly network: AnyNetwork
-  /** The processes' clocks. */
-  readonly clock?: Clock | undefined
-  /** The faults that may happen. Defaults to none. */
-  readonly faults?: Faults
-}) => {
-  const { clock, deadline, faults = {}, network, sagas, services } = knownOptions("saga", definition, [
-    "sagas",
-    "services",
-    "deadline",
-    "network",
-    "clock",
-    "faults",
-  ])
-  const all = Object.values(sagas).flat()
-  validateServices(all, Object.keys(services))
-  const dropsWaiting = deadline !== undefined && network.order !== "unordered"
-  return system({
-    options: definition,
-    name: "saga",
-    processes: sagaProcesses(Object.entries(sagas), Object.entries(services), { steps: all, deadline, dropsWaiting }),
-    network,
-    ...(clock !== undefined && { clock }),
-    faults,
   })
 }

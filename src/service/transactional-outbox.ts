@@ -35,21 +35,10 @@
  * @module
  */
 import { Schema } from "effect"
-import type { SequentialObject } from "../history/sequential-object.ts"
-import { tryCallback } from "../model/caught-error.ts"
-import { knownOptions } from "../model/validation/options.ts"
 import { isSameValue } from "../model/values/encoding.ts"
-import { named } from "../system/blueprint.ts"
-import type { Clock } from "../system/environment/clock.ts"
-import type { AnyNetwork } from "../system/environment/network.ts"
-import type { Faults } from "../system/faults/fault.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine } from "../system/process/shipped-machine.ts"
-import { withSubjects } from "../system/process/subjects.ts"
-import { wholeTicks } from "../system/process/ticks.ts"
-import { system } from "../system/system.ts"
-import { KeyedMessage, keyedService } from "./idempotency-key.ts"
-import { returnedJson } from "./returned-json.ts"
+import { KeyedMessage } from "./idempotency-key.ts"
 
 const service = machine({
   durable: {
@@ -68,59 +57,23 @@ const service = machine({
   timers: ["relay"],
 })
 
-/**
- * A service with an outbox. The input `begin` starts an order's transaction, and `commit` commits it. Concurrent
- * transactions may commit in any order. The relay polls the outbox whenever the timer `relay` fires.
- *
- * As a role in a {@link touchstone!composedProcess | composedProcess}, it can be the outbox of another role: wire both
- * inputs to that role's replies, and the event is written in the same step as the change that it describes.
- *
- * @throws InvalidDefinition when the period is not a positive integer.
- *
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { outboxService } from "touchstone/service"
- *
- * const shop = outboxService({ self: "shop", consumer: "shipping", orders: ["tea"], eventOf: (order) => ({ ship: order }) })
- * const commit = { _tag: "Input", input: "commit", args: { order: "tea" } } as const
- * const begun = { ...shop.start.state, lastId: 1, open: [{ id: 1, order: "tea" }] }
- * const reaction = react("shop", shop, begun, commit, { now: 0 })
- * reaction._tag === "Next" && reaction.state.outbox // => [{ id: 1, event: { ship: "tea" }, isSent: false }]
- * ```
- *
- * @category Transactional outbox
- */
-export const outboxService = (
-  definition: {
-    /** Its own name, which prefixes the keys of its events. */
-    readonly self: string
-    /** The name of the consumer. */
-    readonly consumer: string
-    /** The orders, each of which can be placed once. */
-    readonly orders: ReadonlyArray<Schema.Json>
-    /** Maps an order to its event. Defaults to the order itself. */
-    readonly eventOf?: (order: Schema.Json) => Schema.Json
-    /** The ticks between two polls of the outbox. Defaults to 1. */
-    readonly period?: number
-  },
-) => {
-  const { consumer, eventOf = (order: Schema.Json) => order, orders, period = 1, self } = knownOptions(
-    "outboxService",
-    definition,
-    [
-      "self",
-      "consumer",
-      "orders",
-      "eventOf",
-      "period",
-    ],
-  )
-  wholeTicks("the period of a relay", period, 1)
+/** The rules of a service and its relay. `outboxService`, in `transactional-outbox/constructors.ts`, deploys them. */
+export const outboxServiceRules = (settings: {
+  /** Its own name, which prefixes the keys of its events. */
+  readonly self: string
+  readonly consumer: string
+  /** The orders, each of which can be placed once. */
+  readonly orders: ReadonlyArray<Schema.Json>
+  /** Maps an order to its event, or to `undefined` if that fails. */
+  readonly eventOf: (order: Schema.Json) => Schema.Json | undefined
+  /** The ticks between two polls of the outbox. */
+  readonly period: number
+}) => {
+  const { consumer, eventOf, orders, period, self } = settings
   const { due, input, next, process, send, setTimer } = service
   const keyOf = (id: number) => `${self} ${id}`
 
-  const rules = process({
+  return process({
     initial: { committed: [], outbox: [], lastId: 0, open: [] },
     /** Set `relay` to `period` ticks. */
     start: (state) => next(state, setTimer("relay", period)),
@@ -134,18 +87,15 @@ export const outboxService = (
       }),
       /**
        * If the order is open, move it to `committed`, and atomically append its event to `outbox`, with the
-       * transaction's id. If `eventOf` throws, roll the transaction back.
+       * transaction's id. If `eventOf` fails, roll the transaction back.
        */
       commit: due(input({ order: orders }, (state, { order }) => {
         const transaction = state.open.find((open) => isSameValue(open.order, order))
         if (transaction === undefined) return ignore
         const open = state.open.filter(({ id }) => id !== transaction.id)
-        const row = tryCallback(
-          "eventOf",
-          () => ({ id: transaction.id, event: returnedJson("eventOf", eventOf(order)), isSent: false }),
-          () => null,
-        )
-        if (row === null) return next({ ...state, open })
+        const event = eventOf(order)
+        if (event === undefined) return next({ ...state, open })
+        const row = { id: transaction.id, event, isSent: false }
         return next({ ...state, committed: [...state.committed, order], outbox: [...state.outbox, row], open })
       })),
     },
@@ -170,69 +120,5 @@ export const outboxService = (
       InProgress: () => ignore,
     },
     observed: ["committed", "outbox"],
-  })
-  return withSubjects(rules, ({ key }) => key)
-}
-
-/** The processes of `transactionalOutbox`. Its proof uses the same function, with an unknown number of orders. */
-export const outboxProcesses = (
-  orders: ReadonlyArray<Schema.Json>,
-  eventOf: (order: Schema.Json) => Schema.Json,
-  object: SequentialObject<any, any, any>,
-) =>
-  [
-    named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
-    named("consumer", keyedService({ object, immediate: true, keyScope: "global" })),
-  ] as const
-
-/**
- * A system of a `service` with an outbox, and a `consumer` of its events.
- *
- * @example
- * ```ts
- * import { unordered } from "touchstone"
- * import { appendLog } from "touchstone/oracle"
- * import { transactionalOutbox } from "touchstone/service"
- *
- * const { definition } = transactionalOutbox({
- *   orders: ["tea", "milk"],
- *   eventOf: (order) => ({ _tag: "Append", value: order }),
- *   object: appendLog(),
- *   network: unordered({ loss: 1 }),
- * })
- * definition.processes.map(({ name }) => name) // => ["service", "consumer"]
- * ```
- *
- * @category Transactional outbox
- */
-export const transactionalOutbox = <N extends AnyNetwork>(definition: {
-  /** The orders, each of which can be placed once. */
-  readonly orders: ReadonlyArray<Schema.Json>
-  /** Maps an order to its event. */
-  readonly eventOf: (order: Schema.Json) => Schema.Json
-  /** The consumer's object, to which the events are applied. */
-  readonly object: SequentialObject<any, any, any>
-  /** The network between the processes. */
-  readonly network: N
-  /** The processes' clocks. */
-  readonly clock?: Clock | undefined
-  /** The faults that may happen. Defaults to none. */
-  readonly faults?: Faults
-}) => {
-  const { clock, eventOf, faults = {}, network, object, orders } = knownOptions("transactionalOutbox", definition, [
-    "orders",
-    "eventOf",
-    "object",
-    "network",
-    "clock",
-    "faults",
-  ])
-  return system({
-    options: definition,
-    name: "transactional outbox",
-    processes: outboxProcesses(orders, eventOf, object),
-    network,
-    ...(clock !== undefined && { clock }),
-    faults,
   })
 }

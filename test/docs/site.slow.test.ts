@@ -146,6 +146,12 @@ describe("the API reference", () => {
     )
   })
 
+  it("finds the guarantee of a protocol whose public names are all in its constructors", () => {
+    const module = { ...touchstone, name: "touchstone/service", exports: [exported("outboxService", "Outbox")] }
+    const { body } = apiReference([module], subjects).pages.at(-1)!
+    expect(body).toMatch(/class="guarantee".*href="..\/specifications\/service-transactional-outbox.html"/)
+  })
+
   it("lists the twenty essential names first, then the categories, with errors folded at the end", () => {
     expect(index.outline?.map(({ title }) => title)).toEqual([
       "Essentials",

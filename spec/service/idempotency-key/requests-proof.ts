@@ -7,7 +7,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { KeyedMessage, keyedService } from "../../../src/service/idempotency-key.ts"
+import { KeyedMessage } from "../../../src/service/idempotency-key.ts"
+import { keyedService } from "../../../src/service/idempotency-key/constructors.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { ghost, type GhostStep } from "../../../src/system/process/ghost.ts"
 import { ignore } from "../../../src/system/process/process.ts"

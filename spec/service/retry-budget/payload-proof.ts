@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { retrierProcesses, type RetrierState } from "../../../src/service/retry-budget.ts"
+import type { RetrierState } from "../../../src/service/retry-budget.ts"
+import { retrierProcesses } from "../../../src/service/retry-budget/constructors.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
 import { payloadSetup, wasGiven } from "../call-payloads.ts"
 

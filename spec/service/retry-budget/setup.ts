@@ -4,7 +4,7 @@
  * @module
  */
 import { caller, fallibleService } from "../../../src/service/call.ts"
-import { retrierProcesses } from "../../../src/service/retry-budget.ts"
+import { retrierProcesses } from "../../../src/service/retry-budget/constructors.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import type { Unknowns } from "../../../src/system/proof/language.ts"
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import type { outboxService } from "../../../src/service/transactional-outbox.ts"
+import type { outboxService } from "../../../src/service/transactional-outbox/constructors.ts"
 import { ghost, type GhostStep } from "../../../src/system/process/ghost.ts"
 import type { StateOf } from "../../../src/system/process/process.ts"
 

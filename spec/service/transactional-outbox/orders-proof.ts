@@ -8,7 +8,7 @@
  */
 import type { Schema } from "effect"
 import { KeyedMessage } from "../../../src/service/idempotency-key.ts"
-import { outboxService } from "../../../src/service/transactional-outbox.ts"
+import { outboxService } from "../../../src/service/transactional-outbox/constructors.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { machine } from "../../../src/system/process/shipped-machine.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"

@@ -165,7 +165,7 @@ describe("a seeded bug in the source", () => {
     ["replication/redundant-workers", "keys are not looked up", "", "state.keys.includes(key)", "false"],
     ["service/idempotency-key", "requests in progress are not searched", "", ", ...state.working].find", "].find"],
     ["service/transactional-outbox", "the other rows are marked", "", "keyOf(row.id) === key", "keyOf(row.id) !== key"],
-    ["service/saga", "an early undo is not recorded", "/participant", "return { ...log, steps }", "return log"],
+    ["service/saga", "an early undo is not recorded", "", "return { ...log, steps }", "return log"],
     ["service/circuit-breaker", "a second probe is admitted", "", `"half-open" && isProbed`, `"half-open" && false`],
     ["service/retry-budget", "a retry needs no credit", "", " || state.credit < price", ""],
     ["balance/round-robin", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
@@ -203,7 +203,7 @@ describe("a seeded bug in the source", () => {
     ["lock/optimistic-lock/outcome", "a client that gives up reports success", "", `phase: "givenUp", refusals`, `phase: "updated", refusals`],
     ["service/retry-budget/attempts", "attempts are unlimited", "", " || tried.attempt === attempts", ""],
     ["service/retry-budget/attempts", "a retry sets its timer again", "", "send(service, tried.call))", "send(service, tried.call), setTimer(callTimer(caller), 1))"],
-    ["replication/redundant-workers", "the workers are given no key", "", `"service", keyOf, attempts`, `"service", keyOf: "nothing", attempts`],
+    ["replication/redundant-workers", "the workers are given no key", "/constructors", `"service", keyOf, attempts`, `"service", keyOf: "nothing", attempts`],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
     const result = await plainResultOf(await seeded(name, path, right, wrong), { maxStates: 1 })
