@@ -361,6 +361,25 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
       .toMatchObject({ status: 0, output: expect.stringContaining("2 passed") })
   })
 
+  it("runs a check, a simulation and the README's kit under tsx", async () => {
+    const project = await install(tarball, "effect@4.1.0", "fast-check@4.11.1", "tsx@4.23.18")
+    const tsx = (name: string, code: string) => {
+      writeFileSync(join(project, name), code)
+      return execute(join(project, "node_modules/.bin/tsx"), [name], project)
+    }
+    // Node alone rejects an enum. tsx compiles the second file to CommonJS.
+    for (const name of ["check.mts", "check.cts"]) {
+      expect(await tsx(name, `${consumer}enum Size { One }`)).toEqual({ status: 0, output: "true holds 4 holds 288\n" })
+    }
+    const withFastCheck = simulated("node:test").replace(/.*needs fast-check.*/, "")
+    expect(await tsx("node.test.ts", withFastCheck))
+      .toMatchObject({ status: 0, output: expect.stringContaining("pass 1") })
+    const [, lock] = /```ts my-lock\.mts\n([^]*?)```/.exec(readFileSync(join(root, "README.md"), "utf8"))!
+    const line = lock.split("\n").findIndex((text) => text.includes("redis.del()")) + 1
+    expect(await tsx("my-lock.mts", lock))
+      .toMatchObject({ status: 1, output: expect.stringContaining(`a → store.del()  my-lock.mts:${line}\n`) })
+  })
+
   it("generates and shrinks behaviours, commands, schedules and workloads with fast-check 5", async () => {
     const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1")
     const examples = Array.from(
