@@ -12,6 +12,7 @@ import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { budgetsOf, FAULT_KINDS, namesIn } from "../../model-check/suite-definition/witness.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { suites } from "../../model-check/suites/index.ts"
+import { smallSymmetricRows, SYMMETRIC_SUITES } from "../model-check/suites/symmetric-rows.ts"
 import { coversFive } from "./node-count.ts"
 
 /** Load balancers are not distributed, and published specifications and tutorials are not our protocols. */
@@ -71,18 +72,23 @@ const expectEvidence = (suite: Suite): void => {
   )
 }
 
-it.each(suites.map((suite) => [suite.name, suite]))(
-  "model-check/suites/%s.ts has all the rows that it needs",
-  (name, shipped) => {
-    const suite = withBuiltModels(shipped)
-    const lacksFive = DISTRIBUTED.test(name) && !suite.configurations.some(coversFive)
-    expect.soft(lacksFive, "add a row with five nodes; a fuzzed one also needs `covers` or a `reachable` property")
-      .toBe(false)
-    // Ports of public specifications and the code of tutorials are fixed by their sources.
-    if (!isPorted(suite) && !name.startsWith("tutorials/")) expectPairs(suite)
-    expectEvidence(suite)
-  },
-)
+const expectFiveNodes = ({ configurations }: Suite): void => {
+  const hasFive = configurations.some(coversFive)
+  expect.soft(hasFive, "add a row with five nodes; a fuzzed one needs `covers` or a `reachable` property").toBe(true)
+}
+
+const named = suites.map((suite) => [suite.name, suite] as const)
+
+it.each(named)("model-check/suites/%s.ts has all the rows that it needs", (name, shipped) => {
+  const suite = withBuiltModels(shipped)
+  if (DISTRIBUTED.test(name)) expectFiveNodes(suite)
+  // Ports of public specifications and the code of tutorials are fixed by their sources.
+  if (!isPorted(suite) && !name.startsWith("tutorials/")) expectPairs(suite)
+  expectEvidence(suite)
+  const isSymmetric = smallSymmetricRows(suite).length > 0
+  expect(isSymmetric, "if its symmetry has changed on purpose, update test/model-check/suites/symmetric-rows.ts")
+    .toBe(SYMMETRIC_SUITES.has(name))
+})
 
 it("the core protocols and the token lock have a size", () => {
   const sized = suites.filter(({ size }) => size !== undefined).map(({ name }) => name)
