@@ -187,6 +187,7 @@ const peers = (): string => {
     "Paxos: TLC, pruned, 3": () => byTlc(3, "Bag = FALSE Split = FALSE Tidy = TRUE"),
     "Paxos: SPIN, exact, 3": () => bySpin(3, "BAG", "SPLIT"),
     "Paxos: SPIN, pruned, 5": () => bySpin(5, "TIDY"),
+    "Paxos: SPIN, pruned, 7": () => bySpin(7, "TIDY"),
     "two-phase commit: TLC, exact, 2": () => terminatesInTlc(2, true),
     "two-phase commit: TLC, exact, 3": () => terminatesInTlc(3, true),
     "two-phase commit: TLC, pruned, 3": () => terminatesInTlc(3, false),

@@ -24,7 +24,7 @@ export class Images<A> {
     return this.#known?.get(this.#key(permutation))
   }
 
-  set(permutation: Permutation, image: A, memory: Memory): A {
+  set(permutation: Permutation, image: A, memory: Pick<Memory, "take">): A {
     memory.take(ENTRY)
     this.#known ??= new Map()
     this.#known.set(this.#key(permutation), image)

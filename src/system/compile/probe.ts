@@ -11,18 +11,22 @@ import { observedReaction } from "./observed-reaction.ts"
 /**
  * The receiver's reaction in a local state, or undefined if it may depend on the time.
  *
+ * @param envelope - its sender is read only if the handler reads it.
  * @param discarded - receives the commands that the handler creates and does not return.
  * @throws what the handler throws.
  */
 export const probe = (
   { clock, processes }: Blueprint,
   state: unknown,
-  { from, message, to }: Omit<Envelope, "_tag">,
+  envelope: Omit<Envelope, "_tag">,
   discarded: Array<string> = [],
 ): Reaction<LocalState> | undefined => {
+  const { message, to } = envelope
   let readsTime = false
   const context = {
-    from,
+    get from() {
+      return envelope.from
+    },
     get now() {
       readsTime = true
       return 0

@@ -60,6 +60,28 @@ export class Concretization {
   }
 
   /**
+   * Removes the steps that change only messages, as far as the rest is still a behaviour that meets the goal. The model
+   * must have no constraint.
+   *
+   * @throws a ModelError.
+   */
+  pruned(trace: Trace, goal: Goal, endsInStep: boolean): Trace {
+    let kept = trace.steps.slice(1)
+    const start: Node = { position: 0, state: this.#compiled.initial() }
+    let last = this.#follow(start, kept)!
+    // Going backwards removes the delivery of a needless reply before the step that sends it.
+    for (let node = endsInStep ? last.via!.parent : last; node.via !== undefined; node = node.via.parent) {
+      const { parent } = node.via
+      if (!this.#differOnlyInMessages(parent.state, node.state)) continue
+      const end = this.#follow(parent, kept.slice(node.position))
+      if (end === undefined || !goal(() => this.#trace(end), () => this.#kinds(end.state))) continue
+      kept = kept.toSpliced(parent.position, 1)
+      last = end
+    }
+    return this.#trace(last)
+  }
+
+  /**
    * Returns the states before and after the last step of a reduced trace. The second state still has the messages that
    * died in that step, as it did when the properties saw it. A trace without steps gives its only state.
    */
@@ -104,11 +126,8 @@ export class Concretization {
 
   *#successors(parent: Node, next: Trace["steps"][number] | undefined, consume: "early" | "late"): Iterator<Node> {
     if (consume === "early") yield* this.#consuming(parent, next?.parameters)
-    const state = next && this.#compiled.step(parent.state, next.action!, next.parameters)
-    if (next !== undefined && state !== undefined) {
-      const step = { action: next.action!, parameters: next.parameters, state }
-      yield { position: parent.position + 1, state, via: { step, parent } }
-    }
+    const taken = next && this.#follow(parent, [next])
+    if (taken !== undefined) yield taken
     if (consume === "late") yield* this.#consuming(parent, next?.parameters)
   }
 
@@ -140,6 +159,26 @@ export class Concretization {
         if (message === messages[matched]) matched++
       }
       if (matched < messages.length) return false
+    }
+    return true
+  }
+
+  /** Takes these steps. Returns undefined if one is disabled. */
+  #follow(start: Node, steps: Trace["steps"]): Node | undefined {
+    let node = start
+    for (const { action, parameters } of steps) {
+      const state = this.#compiled.step(node.state, action!, parameters)
+      if (state === undefined) return undefined
+      node = { position: node.position + 1, state, via: { step: { action: action!, parameters, state }, parent: node } }
+    }
+    return node
+  }
+
+  #differOnlyInMessages(one: CompiledState, other: CompiledState): boolean {
+    const { fieldCount, slotOf } = this.#compiled.layout
+    for (let field = 0; field < fieldCount; field++) {
+      if ((one[field] ?? 0) === (other[field] ?? 0)) continue
+      if (this.#index.messageField(field) === undefined && !this.#frozen.has(slotOf[field])) return false
     }
     return true
   }

@@ -70,10 +70,14 @@ export class Closure {
 
   /** Closes each set of a charged product under the silent moves that the budget allows. */
   closed(product: Product): Product {
+    return product.map((set) => this.closedSet(set, product))
+  }
+
+  /** Closes one set, with the centre of a charged product. */
+  closedSet(set: NodeSet, product: Product): NodeSet {
     const centre = product[this.#tools.parts.centre]
-    return product.map((set) =>
-      set === centre ? set : this.#closed.get(set, centre) ?? this.#closed.set(set, centre, this.#close(set, product))
-    )
+    if (set === centre) return set
+    return this.#closed.get(set, centre) ?? this.#closed.set(set, centre, this.#close(set, product))
   }
 
   #close(set: NodeSet, product: Product): NodeSet {
@@ -95,7 +99,7 @@ export class Closure {
     const pending: Array<Node> = []
     const kinds = new Map<number, Array<Node>>()
     const arrive = (node: Node, arrival: Arrival): void => {
-      // Without this test, a process would drop its ignored messages in every combination.
+      // A dominated node reaches nothing new. Following it would build each subset of the ignored messages.
       const rivals = entryOf(kinds, dominance?.kindOf(node) ?? node.id, () => [])
       if (rivals.some((other) => reached.get(other)!.debt <= arrival.debt && hasAllOf(other, node))) return
       rivals.push(node)

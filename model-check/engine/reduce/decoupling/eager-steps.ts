@@ -1,76 +1,121 @@
 /**
- * A visible step is *eager* if its result can do all that its source can. The search then takes it at once, and stores
- * only the result. This needs the conditions of `omitted-losses.ts`.
+ * A visible step is *eager* if its result can do all that its source can. The search takes it immediately, and stores
+ * only the result. The typical eager step rejects a request that its receiver will never accept.
  *
- * Such a step only sends, and leaves a node that dominates each node of its process. That node may lack one *echo*: a
- * request that can never cause anything but the reply which the step has sent. The reply then stands for the request.
- * Every stored product is expanded in full, so no step is postponed forever.
+ * **Soundness.** These are the conditions, besides those of `omitted-losses.ts`:
+ *
+ * 1. To the other parts, the step only sends. They keep their nodes with more messages, which disable nothing.
+ * 2. After the step and silent moves, its process has each of its former nodes again, or one that dominates it.
+ * 3. As an exception, that node may lack one copy of an *echo*. In this local state and all later ones, a delivery of
+ *    the echo must do nothing but send one fixed reply, and the step must have sent that reply.
+ *
+ * The reply then stands for the echo. If the source delivers the echo later, the result stutters, since the reply is
+ * already in flight. If the source duplicates the echo, the result duplicates the reply, at the same cost. That would
+ * fail for two replies, which need two duplications.
+ *
+ * No step is postponed forever, because the search expands each stored product in full.
  *
  * @module
  */
-import type { LocalGraphs } from "../dead-messages/local-graphs.ts"
+import type { Delivery, LocalGraphs } from "../dead-messages/local-graphs.ts"
 import type { MessageIndex } from "../dead-messages/message-index.ts"
+import type { Closure } from "./closure.ts"
 import type { Dominance } from "./dominance.ts"
 import type { Changes } from "./effects.ts"
+import type { Inboxes } from "./inboxes.ts"
 import { ByPair } from "./memo.ts"
-import { type Node, type NodeSet, numberIn, type Product } from "./nodes.ts"
-import type { ProductSpace } from "./product-space.ts"
+import { type Node, type Nodes, type NodeSet, numberIn, type Product } from "./nodes.ts"
+import type { ProductSteps } from "./product-steps.ts"
+
+/** What eager steps need. */
+interface Tools {
+  readonly index: MessageIndex
+  readonly graphs: LocalGraphs
+  readonly nodes: Nodes
+  readonly inboxes: Inboxes
+  readonly dominance: Dominance
+  readonly closure: Closure
+  readonly steps: ProductSteps
+}
+
+interface EagerStep {
+  readonly label: Changes
+  readonly to: NodeSet
+  /** Whether it uses up no echo, and so stays enabled. A timeout that resends a message is such a step. */
+  readonly isRepeatable: boolean
+}
+
+const isSame = (one: Product, other: Product): boolean => one.every((set, part) => set === other[part])
 
 /** The eager steps of one round. */
 export class EagerSteps {
-  readonly #space: ProductSpace
-  readonly #index: MessageIndex
-  readonly #graphs: LocalGraphs
-  readonly #dominance: Dominance
+  readonly #tools: Tools
   /** By set and centre. */
-  readonly #eager = new ByPair<NodeSet, ReadonlyArray<readonly [label: Changes, to: NodeSet]>>()
+  readonly #steps = new ByPair<NodeSet, ReadonlyArray<EagerStep>>()
+  /** The echoes on whose sole replies this round relies. */
+  readonly #answered = new Set<Delivery>()
 
-  constructor(space: ProductSpace, index: MessageIndex, graphs: LocalGraphs, dominance: Dominance) {
-    this.#space = space
-    this.#index = index
-    this.#graphs = graphs
-    this.#dominance = dominance
+  constructor(tools: Tools) {
+    this.#tools = tools
   }
 
-  /** The seeds after an eager step that changes a closed product, if it has one. */
-  after(product: Product): Product | undefined {
-    const [{ inboxes, steps }, centre] = [this.#space, product.at(-1)!]
-    const isNew = (change: Changes[number], part: number) => inboxes.afterEach(product[part], change) !== product[part]
-    for (const set of product) {
-      const eager = this.#eager.get(set, centre) ?? this.#eager.set(
-        set,
-        centre,
-        steps.exitsOf(set, product).visible.filter(([label, to]) => this.#isEager(product, label, to)),
-      )
-      for (const [label, to] of eager) {
-        // Under unbounded duplication, a request stays in flight after its reply has been sent.
-        if (to === set && !label.some(isNew)) continue
-        const seeds = inboxes.afterAll(product.with(set.part, to), label)
-        if (this.#space.closure.of(seeds)!.some((one, part) => one !== product[part])) return seeds
+  /** Takes an eager step that changes a closed product, if it has one. */
+  after(source: Product): { readonly seeds: Product; readonly product: Product } | undefined {
+    const { closure, inboxes } = this.#tools
+    const centre = source.at(-1)!
+    for (const set of source) {
+      const steps = this.#steps.get(set, centre) ?? this.#steps.set(set, centre, this.#find(set, source))
+      for (const { isRepeatable, label, to } of steps) {
+        const seeds = inboxes.afterAll(source.with(set.part, to), label)
+        if (isSame(seeds, source)) continue
+        // If each repetition adds a copy, the step would flood the network.
+        if (isRepeatable && !isSame(inboxes.afterAll(seeds, label), seeds)) continue
+        const product = closure.of(seeds)!
+        if (!isSame(product, source)) return { seeds, product }
       }
     }
     return undefined
   }
 
-  #isEager(product: Product, label: Changes, to: NodeSet): boolean {
-    const { closure, inboxes, nodes } = this.#space
-    const sent = label.flatMap((change) => change?.writes ?? [])
-    const isSend = (field: number, at: number) =>
-      at % 2 === 1 || (this.#index.messageField(field) && sent[at + 1] !== 0)
-    if (to.floor > 0 || !sent.every(isSend)) return false
-    const closed = closure.closed(product.with(to.part, to))[to.part]
-    const isAnswered = (node: Node, debt: number): boolean =>
-      inboxes.echoesIn(node).some((echo) => {
-        const { field, from } = echo.messageField
-        const facts = node.facts.map((number, at) => at % 2 === 1 && node.facts[at - 1] === field ? number - 1 : number)
-        return label[from] !== undefined && this.#dominance.has(closed, nodes.node(node.part, facts), debt) &&
-          this.#graphs.causesOnly(
-            echo,
-            inboxes.localOf(node),
-            (reply) => numberIn(label[from]!.writes, reply.messageField.field) !== undefined,
-          )
-      })
-    return product[to.part].members.entries()
-      .every(([node, debt]) => this.#dominance.has(closed, node, debt) || isAnswered(node, debt))
+  /** Whether a step that was found later lets an echo do more than send its reply. */
+  isRefuted(): boolean {
+    return this.#answered.values().some((echo) => this.#tools.graphs.soleReplyTo(echo) === undefined)
+  }
+
+  #find(set: NodeSet, product: Product): ReadonlyArray<EagerStep> {
+    const { closure, dominance, steps } = this.#tools
+    return steps.exitsOf(set, product).visible.flatMap(([label, to]) => {
+      if (to.floor > 0 || !this.#onlySends(label)) return []
+      const closed = closure.closedSet(to, product)
+      let isRepeatable = true
+      for (const [node, debt] of set.members) {
+        if (dominance.has(closed, node, debt)) continue
+        if (!this.#lacksOnlyEcho(closed, node, debt, label)) return []
+        isRepeatable = false
+      }
+      return [{ label, to, isRepeatable }]
+    })
+  }
+
+  /** A write to the inbox of another process is a send, since the search omits losses. */
+  #onlySends(label: Changes): boolean {
+    const fields = label.flatMap((change) => change?.writes.filter((_, at) => at % 2 === 0) ?? [])
+    return fields.every((field) => this.#tools.index.messageField(field) !== undefined)
+  }
+
+  /** Whether a set dominates a node, apart from one copy of an echo whose reply the label sends. */
+  #lacksOnlyEcho(set: NodeSet, node: Node, debt: number, label: Changes): boolean {
+    const { dominance, graphs, inboxes, nodes } = this.#tools
+    return inboxes.echoesIn(node).some((echo) => {
+      const { field, from } = echo.messageField
+      const delivery = graphs.delivery(echo, inboxes.localOf(node))
+      const reply = graphs.soleReplyTo(delivery)
+      if (reply === undefined) return false
+      if (numberIn(label[from]?.writes ?? [], reply.messageField.field) === undefined) return false
+      const facts = node.facts.map((number, at) => at % 2 === 1 && node.facts[at - 1] === field ? number - 1 : number)
+      if (!dominance.has(set, nodes.node(node.part, facts), debt)) return false
+      this.#answered.add(delivery)
+      return true
+    })
   }
 }

@@ -81,6 +81,7 @@ export class ProductSteps {
     ])
   }
 
+  /** The steps of one set of a closed product that the other parts can see. */
   exitsOf(set: NodeSet, product: Product): Exits {
     const { inboxes, moves, nodes, parts } = this.#tools
     const centre = product[parts.centre]

@@ -240,6 +240,23 @@ it("keeps the other verdicts if a refinement has too many cases", () => {
   })
 })
 
+it("reports the other verdicts, the counts and the coverage if it is interrupted in a refinement", () => {
+  const { always, model } = systemOf({ p: countingTo(6), q: countingTo(6) })
+  const controller = new AbortController()
+  const report = checked(model({ small: always((s: any) => sum(s) <= 12), counts: changing(sum, () => true) }), {
+    slice: 0,
+    signal: controller.signal,
+    onProgress: (_, partial) => void (partial().properties[0].verdict === "holds" && controller.abort()),
+  })
+  expect(report).toMatchObject({
+    verdict: "incomplete",
+    verdicts: ["holds", "incomplete"],
+    stopped: "interrupted",
+    distinct: 1,
+    vacuous: expect.any(Array),
+  })
+})
+
 it("counts the walks, the new cases and the abstract calls of a refinement as effort, whatever the slices", () => {
   const { model } = systemOf({ p: countingTo(6), q: countingTo(6) })
   const finished = (of?: (s: any) => number, milliseconds = Infinity): DecoupledSearch => {
