@@ -30,7 +30,7 @@ export const smallSymmetricRows = ({ configurations }: Suite): ReadonlyArray<Con
   )
 }
 
-/** The suites that have such a row. The list is not derived, so that a test notices if a protocol loses its symmetry. */
+/** The suites that have such a row. They are listed so that a test notices if a protocol loses its symmetry. */
 export const SYMMETRIC_SUITES: ReadonlySet<string> = new Set([
   "commit/two-phase-commit",
   "commit/presumed-abort",
