@@ -49,6 +49,9 @@ const isSame = (one: Product, other: Product): boolean => one.every((set, part) 
 
 /** The eager steps of one round. */
 export class EagerSteps {
+  /** The number of steps that have been tried, including those that changed nothing. */
+  tried = 0
+
   readonly #tools: Tools
   /** By set and centre. */
   readonly #steps = new ByPair<NodeSet, ReadonlyArray<EagerStep>>()
@@ -66,8 +69,9 @@ export class EagerSteps {
     for (const set of source) {
       const steps = this.#steps.get(set, centre) ?? this.#steps.set(set, centre, this.#find(set, source))
       for (const { isRepeatable, label, to } of steps) {
+        this.tried++
+        if (to === set && source.every((one) => inboxes.afterEach(one, label[one.part]) === one)) continue
         const seeds = inboxes.afterAll(source.with(set.part, to), label)
-        if (isSame(seeds, source)) continue
         // If each repetition adds a copy, the step would flood the network.
         if (isRepeatable && !isSame(inboxes.afterAll(seeds, label), seeds)) continue
         const product = closure.of(seeds)!
