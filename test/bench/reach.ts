@@ -19,7 +19,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { columns } from "../../model-check/report/text/table.ts"
+import { configurationsAt } from "../../model-check/suite-definition/sizing.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
+import { sizings } from "../../model-check/suites/sizings.ts"
 import { type AnyModel, names } from "../../src/index.ts"
 import * as live from "./reach-progress.ts"
 import { commit, election, gossip, lease, paxos, tryLock } from "./reach-systems.ts"
@@ -38,6 +40,14 @@ const shipped = (...targets: ReadonlyArray<string>): Systems =>
     return model(constants)
   }]))
 
+/** The search that `touchstone check --size` calls `safety`. */
+const safetyAt = async (suite: string, size: number): Promise<AnyModel> => {
+  const { suites } = await import("../../model-check/suites/index.ts")
+  const rows = configurationsAt(suites.find(({ name }) => name === suite)!, sizings[suite]!, size)
+  const { constants, model } = rows.find(({ name }) => name === "safety")!
+  return model(constants)
+}
+
 /** Prefixes the names, so that one word selects all these systems. */
 const grouped = (group: string, systems: Systems): Systems => Record.mapKeys(systems, (name) => `${group}: ${name}`)
 
@@ -47,8 +57,15 @@ const THREE_NODES_SECONDS = 30
 const SIZES: Systems = {
   "Paxos, 3": () => paxos(3),
   "Paxos, 5": () => paxos(5),
+  "Paxos, 7": () => paxos(7),
   "two-phase commit, 4": () => commit(4),
   "two-phase commit, 5": () => commit(5),
+  ...grouped("safety", {
+    "Paxos with its refinement, 5": () => safetyAt("consensus/single-decree-paxos", 5),
+    "Paxos with its refinement, 7": () => safetyAt("consensus/single-decree-paxos", 7),
+    "two-phase commit, 5": () => safetyAt("commit/two-phase-commit", 5),
+    "two-phase commit, 7": () => safetyAt("commit/two-phase-commit", 7),
+  }),
   "two-phase commit with retries terminates, 3": () => live.commitWithRetries(3),
   "two-phase commit with retries terminates, 4": () => live.commitWithRetries(4),
   "Paxos decides, 3": () => live.decidingPaxos(3, 1, 2),
@@ -76,6 +93,7 @@ const OVERHEAD: Systems = {
   "gossip on FIFO channels": () => gossip(6, true),
   "try-lock on connections": () => tryLock(5),
   "lease with a clock": () => lease(4),
+  "saga with four orders": () => safetyAt("service/saga", 4),
   ...shipped(
     "commit/two-phase-commit/impatient-3",
     "commit/paxos-commit/ballot-given-up-1-F1",

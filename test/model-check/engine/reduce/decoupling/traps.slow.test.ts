@@ -85,11 +85,12 @@ it("answers each copy of a request", () => {
 })
 
 it("does not flood the network with a message that can be resent forever", () => {
+  const log: Handler = (s, { _tag }) => next({ ...s, got: s.got + _tag })
   const { always, model } = systemOf({
-    p: { inputs: { resend: input((s) => next(s, sending("q", "AAA"))) } },
-    q: { receive: { A: (s) => next({ ...s, phase: s.phase + 1 }) } },
+    p: { inputs: { resend: input((s) => next(s, sending("q", "AB"))) } },
+    q: { receive: { A: log, B: log } },
   })
-  expect(decoupled(model({ few: always((s: any) => s.state.q.phase < 4) })).verdict).toBe("violated")
+  expect(decoupled(model({ few: always((s: any) => s.state.q.got.length < 4) })).verdict).toBe("violated")
 })
 
 it("ends although two echoes cause each other forever", () => {
@@ -121,7 +122,7 @@ it("keeps both copies of a message whose handler later reads the sender", () => 
 })
 
 it.for([["partitions", "cut"], ["links", "cutLinks"]])("keeps both copies if the network has %s", ([fault, cut]) => {
-  expect(unmatchedSteps(systemOf({ ...twoCopies(once), r: asking("A") }, { network: unordered({ [fault]: 1 }) }), cut))
+  expect(unmatchedSteps(systemOf(twoCopies(once), { network: unordered({ [fault]: 1 }) }), cut))
     .toEqual([])
 })
 
