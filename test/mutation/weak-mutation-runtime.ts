@@ -5,6 +5,7 @@
  * @module
  */
 import { isDeepStrictEqual } from "node:util"
+import { collectingCaught } from "../../src/model/caught-error.ts"
 
 const noticed = new Set<string>()
 /** Set while a mutant is evaluated. Its nested calls are not part of the protocol's run, and record nothing. */
@@ -13,7 +14,8 @@ let isForMutant = false
 const differs = (evaluate: () => unknown, value: unknown): boolean => {
   isForMutant = true
   try {
-    return !isDeepStrictEqual(evaluate(), value)
+    // An error that only a mutant catches must not fail the check of the original.
+    return !isDeepStrictEqual(collectingCaught([], evaluate), value)
   } catch {
     return true
   } finally {

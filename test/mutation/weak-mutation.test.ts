@@ -1,6 +1,7 @@
 import { stripTypeScriptTypes } from "node:module"
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
+import { type Caught, collectingCaught, tryCallback } from "../../src/model/caught-error.ts"
 import { slow } from "../support/slow.ts"
 import type { Mutant } from "./mutant.ts"
 import { differing, forget } from "./weak-mutation-runtime.ts"
@@ -109,4 +110,14 @@ describe("weak mutants", () => {
     expect(noticed).toEqual(["f.ts 1 + 1 → 1 - 1", "f.ts > 1 → < 1"])
     expect(compared(changing, [["more.push(1 + 1)", "{}"]], [[[1]]]).unknown).toEqual(["more.push(1 + 1) → {}"])
   })
+})
+
+it("does not attach an error that only a mutant catches to the original's step", () => {
+  const text = `const f = (tryCallback) => tryCallback("parse", () => JSON.parse("1"), () => 0)`
+  const source = ts.createSourceFile("f.ts", text, ts.ScriptTarget.Latest, true)
+  const instrumented = functionOf(instrument(source, mutantsOf(text, [[`"1"`, `"{"`]])).text)
+  const caught: Array<Caught> = []
+  forget()
+  collectingCaught(caught, () => instrumented(tryCallback))
+  expect({ caught, differing: differing() }).toEqual({ caught: [], differing: [`f.ts "1" → "{"`] })
 })
