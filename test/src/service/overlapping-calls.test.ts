@@ -35,6 +35,14 @@ describe.each([
   })
 })
 
+it.each([
+  ["a retrier", retrier({ ...proxy, attempts: 2, failsReplaced: false }), "Call"],
+  ["a circuit breaker", circuitBreaker({ ...proxy, failsReplaced: false }), "Call"],
+  ["a service with deadlines", timedService({ callers: ["c1"], allowance: 1, failsReplaced: false }), "TimedCall"],
+])("%s gives a replaced call no outcome if failsReplaced is off", (_, process, call) => {
+  expect(sentTo("c1", receiving(process, [call, 1], [call, 2]))).toEqual([])
+})
+
 it("a retrier does not repeat a call when the back-off of the previous one ends", () => {
   const run = receiving(retrier({ ...proxy, attempts: 2 }), ["Call", 1], ["Failed", 1], ["Call", 2])
   run.timeout("proxy", "call-c1")
