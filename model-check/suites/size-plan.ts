@@ -7,13 +7,15 @@
  *
  * @module
  */
-import type { AnyModel } from "../../src/model/model.ts"
+import { Record } from "effect"
+import { type AnyModel, names } from "../../src/index.ts"
 import { isFuzzed, withoutCounts } from "../suite-definition/expected.ts"
 import { configurationsAt, type SizedConfiguration, type Sizing } from "../suite-definition/sizing.ts"
 import type { Configuration, Suite } from "../suite-definition/suite.ts"
 import { forWalks, withoutProperties } from "../suite-definition/witness.ts"
 import { isCore, isSmall } from "./core-selection.ts"
 import { leavingOneCopy } from "./replication/failover/one-copy.ts"
+import { withSymmetricFollowers } from "./symmetric-followers.ts"
 
 /** A check that only looks for bugs. It is no evidence for the size, so the table lists only its violations. */
 export interface PreliminaryCheck extends Configuration {
@@ -27,6 +29,14 @@ export interface SizePlan {
   readonly configurations: ReadonlyArray<SizedConfiguration>
 }
 
+/** A search in which the servers that never lead are symmetric. */
+interface SymmetricSearch {
+  /** The number of servers that may lead, starting from the first. */
+  readonly leaders: number
+  /** The largest size to search, if symmetry reduction allows more than that of the sizing. */
+  readonly largest?: number
+}
+
 /** The additions that are particular to one suite. */
 interface Additions {
   /** Further preliminary configurations. */
@@ -35,6 +45,8 @@ interface Additions {
   readonly rounds?: number
   /** Adapts the model of the walks to a size at which it would blame the correct protocol. */
   readonly fitted?: (model: AnyModel, size: number) => AnyModel
+  /** The searches that symmetry reduction speeds up, by name. */
+  readonly symmetric?: { readonly [check: string]: SymmetricSearch | undefined }
 }
 
 /** The number of steps that a recovery may take was chosen for five servers, and more servers need more. */
@@ -43,8 +55,16 @@ const withoutStepLimit = (model: AnyModel, size: number): AnyModel =>
 
 const ADDITIONS: { readonly [suite: string]: Additions | undefined } = {
   "consensus/single-decree-paxos": { rounds: 400 },
-  "consensus/multi-paxos": { rounds: 80, fitted: withoutStepLimit },
-  "replication/raft-cluster": { rounds: 75, fitted: withoutStepLimit },
+  "consensus/multi-paxos": {
+    rounds: 80,
+    fitted: withoutStepLimit,
+    symmetric: { safety: { leaders: 2, largest: 7 }, deadlock: { leaders: 1, largest: 9 } },
+  },
+  "replication/raft-cluster": {
+    rounds: 75,
+    fitted: withoutStepLimit,
+    symmetric: { safety: { leaders: 2 }, progress: { leaders: 1 } },
+  },
   "lock/token-lock": { plus: ["loses-and-crashes-2"] },
   "replication/failover": { fitted: leavingOneCopy },
 }
@@ -75,15 +95,30 @@ const smallRows = ({ configurations, name: suite }: Suite): ReadonlyArray<Prelim
     .map(asPreliminary)
     .toSorted((one, other) => (one.maxStates ?? Number.MAX_VALUE) - (other.maxStates ?? Number.MAX_VALUE))
 
+/** As {@link configurationsAt}, with the symmetric searches of the suite. */
+const symmetricAt = (suite: Suite, sizing: Sizing, size: number): ReadonlyArray<SizedConfiguration> => {
+  const { symmetric = {} } = ADDITIONS[suite.name] ?? {}
+  const checks = Record.map(sizing.checks!, (check, name) => {
+    const largest = symmetric[name]?.largest
+    return largest === undefined ? check : { ...check, largest }
+  })
+  return configurationsAt(suite, { ...sizing, checks }, size).map((row) => {
+    const search = symmetric[row.name]
+    if (search === undefined) return row
+    const followers = names("s", row.size).slice(search.leaders)
+    return { ...row, model: (constants) => withSymmetricFollowers(row.model(constants), followers) }
+  })
+}
+
 /**
  * Plans the checks of a shipped suite, whose sizing has a check `walks`.
  *
- * @param hasSettings - whether `--set` is given. Other constants may break the assumptions of the small configurations
- *   and the lemmas, so these are then left out.
+ * @param hasSettings - whether `--set` is given. Other constants may break the assumptions of the small configurations,
+ *   the lemmas and the symmetry of followers, so these are then left out.
  */
 export const sizePlan = (suite: Suite, sizing: Sizing, size: number, hasSettings = false): SizePlan => {
   const { rounds, fitted = (model) => model }: Additions = ADDITIONS[suite.name] ?? {}
-  const sized = configurationsAt(suite, sizing, size)
+  const sized = hasSettings ? configurationsAt(suite, sizing, size) : symmetricAt(suite, sizing, size)
   const { configuration, properties = [] } = sizing.checks!["walks"]
   const plain = sized.find(({ name }) => name === "walks")!
   const { model } = hasSettings ? plain : suite.configurations.find(({ name }) => name === configuration)!

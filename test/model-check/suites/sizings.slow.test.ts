@@ -28,6 +28,16 @@ it("keeps the lemmas of the walks, unless --set may have broken their assumption
   expect([hasLemma(false), hasLemma(true)]).toEqual([true, false])
 })
 
+it("permutes the followers of Raft, unless --set may have told them apart", () => {
+  const raft = sized.find(({ name }) => name === "replication/raft-cluster")!
+  const modelsOf = (hasSettings: boolean) =>
+    sizePlan(raft, raft.size!, 4, hasSettings).configurations.map(({ constants, model }) => model(constants))
+  const [safety, progress] = modelsOf(false)
+  expect(Effect.runSync(check(safety, { symmetry: true, maxStates: 1000 })).symmetric).toEqual([["s3", "s4"]])
+  expect(progress.alike).toEqual([["s2", "s3", "s4"]])
+  expect(modelsOf(true).flatMap(({ alike = [] }) => alike)).toEqual([])
+})
+
 describe.each(sized.map((suite) => [suite.name, suite]))("%s at a given size", (name, suite) => {
   const at = (size: number) => configurationsAt(suite, suite.size!, size)
   /** The checks that depend on the size. The others are configurations of the suite. */
