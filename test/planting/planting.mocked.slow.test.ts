@@ -4,6 +4,7 @@
  */
 import { Effect } from "effect"
 import { describe, expect, it, vi } from "vitest"
+import { check } from "../../model-check/check/check.ts"
 import { suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
@@ -84,4 +85,36 @@ describe.each(subjects)("$suite.name", ({ bugs, suite }) => {
     expect({ byCore, bySize: byCore || isReportedBy(onlySized) }, `${key}: ${remedy}`)
       .toEqual({ byCore: !(key in MISSED || key in MISSED_BY_CORE), bySize: !(key in MISSED) })
   })
+})
+
+/** A suite and one of its bugs, by their names. */
+const named = (suiteName: string, bugName: string) => {
+  const { bugs, suite } = subjects.find((one) => one.suite.name === suiteName)!
+  return { suite, bug: bugs.find(({ name }) => name === bugName)!.bug! }
+}
+
+describe("the search of Paxos with three ballots", () => {
+  const { bug, suite } = named("consensus/single-decree-paxos", "lower-vote-taken")
+  const row = suite.configurations.find(({ name }) => name === "three-ballots-5")!
+  const reportsWith = (constants: object): boolean =>
+    hasCounterexample(planted({ ...row, constants: { ...row.constants, ...constants } }, bug), row)
+
+  it("reports a proposer that adopts the lower vote, which two ballots miss", () => {
+    expect([reportsWith({ acceptors: 3 }), reportsWith({ acceptors: 3, retries: 0 })]).toEqual([true, false])
+  })
+
+  long("reports that proposer with five acceptors", () => {
+    expect(reportsWith({})).toBe(true)
+  }, 600_000)
+})
+
+it.each([
+  ["safety", "votes-ignored", "prefixAgreement", ["s3", "s4"]],
+  ["deadlock", "all-awaited", "answers", ["s2", "s3", "s4"]],
+])("the %s check of Multi-Paxos reports %s with symmetric followers", (search, bugName, property, followers) => {
+  const { bug, suite } = named("consensus/multi-paxos", bugName)
+  const row = sizePlan(suite, suite.size!, 4).configurations.find(({ name }) => name === search)!
+  const { properties, symmetric } = Effect.runSync(check(planted(row, bug), { reduceAll: true }))
+  expect(symmetric).toEqual([followers])
+  expect(properties).toContainEqual(expect.objectContaining({ name: property, verdict: "violated" }))
 })
