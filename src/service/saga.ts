@@ -98,6 +98,7 @@ export const sagaOrchestratorRules = (settings: {
     if (phase === "done" || phase === "undone") {
       return next(state, reply({ saga, outcome: phase }), cancelTimer("retry"), final)
     }
+    // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- for noUncheckedIndexedAccess in a copy
     const { name, service } = steps[at]!
     const message = { _tag: phase === "doing" ? "DoStep" : "UndoStep", saga, step: name } as const
     return next(state, send(service, message), setTimer("retry", retry), final)
