@@ -90,6 +90,11 @@ it.each(named)("model-check/suites/%s.ts has all the rows that it needs", (name,
     .toBe(SYMMETRIC_SUITES.has(name))
 })
 
+it("only existing suites are listed as symmetric", () => {
+  const unknown = [...SYMMETRIC_SUITES].filter((listed) => !suites.some(({ name }) => name === listed))
+  expect(unknown, "rename or remove these in test/model-check/suites/symmetric-rows.ts").toEqual([])
+})
+
 it("the core protocols and the token lock have a size", () => {
   const sized = suites.filter(({ size }) => size !== undefined).map(({ name }) => name)
   expect(sized.toSorted(), "give each core suite a `size`, and name any other suite with one in this test")

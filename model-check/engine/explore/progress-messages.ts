@@ -116,7 +116,8 @@ export class ProgressMessages {
       const isOptional = !areFair[successors.instances[at]] || faults[successors.outcomes[at]]
       if (isOptional) continue
       const isDelivery = this.#actionOf(successors, at) === "deliver"
-      // No loss disables another fair step, so the behaviour cannot stop here. Only a guard could still need a loss.
+      // Losses disable only deliveries, so any other fair step keeps the behaviour from stopping. A guarded action
+      // could still be waiting for a loss.
       if (!isDelivery && !hasGuards) return false
       if (isDelivery) deliveries++
     }
