@@ -11,8 +11,8 @@ const counted = suites.flatMap(({ configurations, name }) =>
 )
 const small = counted.filter(([, { long = false }, counts]) => !long && !isLarge(counts))
 
-/** Learning all these models would take a minute, so the quick tier checks every thirtieth. */
-const sample = small.filter((_, index) => index % 30 === 1)
+/** Learning all these models would take a minute, so the quick tier checks every sixtieth. */
+const sample = small.filter((_, index) => index % 60 === 1)
 
 it.each(sample)("%s is as expected", async (_, { constants, expected, model }) => {
   const report = await Effect.runPromise(check(model(constants), { showsTraces: () => false }))

@@ -2,7 +2,7 @@
  * A weaker network or an added fault only adds behaviours. The test is a step-by-step simulation: in each reachable
  * state of the smaller system, the larger one can match every step.
  *
- * It runs on the reference simulator; random-systems.test.ts shows that compiled systems agree with that.
+ * It runs on the reference simulator; random-systems.slow.test.ts shows that compiled systems agree with that.
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"

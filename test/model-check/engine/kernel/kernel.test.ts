@@ -88,7 +88,8 @@ const sources = [
   },
 ]
 
-const isCostly = ({ kind }: { readonly kind: string }): boolean => kind === "systems"
+const isCostly = ({ kind }: { readonly kind: string }): boolean =>
+  kind === "systems" || kind === "configurations of the suites"
 
 it.each([...sources.filter((source) => !isCostly(source)), ...slowRows(sources.filter(isCostly))])(
   "gives identical reports with and without the kernel on random $kind",

@@ -1,7 +1,6 @@
 import * as fc from "fast-check"
 import { it } from "vitest"
 import { reaching, sameCount } from "../../../support/reaching.ts"
-import { slowRows } from "../../../support/slow.ts"
 import { agree, anyModel, limits, Reached, SOURCES } from "./agreement.ts"
 
 const KINDS = ["always", "step", "reachable", "deadlockFree", "refines"]
@@ -9,7 +8,7 @@ const KINDS = ["always", "step", "reachable", "deadlockFree", "refines"]
 it("agrees with explicit search in verdicts, trace lengths and counts on random models and systems", () => {
   const reached = new Reached()
   const cases = [...KINDS.flatMap((kind) => [`${kind} holds`, `${kind} violated`]), "long traces", "over 20 states"]
-  const wanted = [...cases, "stuttering", "errors", "memory", ...slowRows(["outside", "max-states"])]
+  const wanted = [...cases, "stuttering", "errors", "memory", "outside", "max-states"]
   fc.assert(
     fc.property(anyModel, limits, ({ modelOf, what }, limits) => {
       fc.pre(agree(modelOf(), limits, 200, reached))

@@ -16,7 +16,6 @@ import {
 } from "../../support/random-system.ts"
 import { reaching } from "../../support/reaching.ts"
 import { models, replay } from "../../support/replay.ts"
-import { slow } from "../../support/slow.ts"
 import { type Core, inOrder, reach, simulator, type SystemGraph, text } from "../../support/system-simulator.ts"
 
 /** The simulator and the twin are slow. */
@@ -153,7 +152,7 @@ const compareWithSimulator = (descriptions: fc.Arbitrary<SystemDescription>, run
   )
 }
 
-slow("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
+it("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
   compareWithSimulator(systemDescription, 15)
 }, 3_600_000)
 
@@ -175,7 +174,7 @@ const faultless = (description: SystemDescription): SystemDescription => ({
 })
 
 // Too few random systems have a domain that prevents a fault.
-slow("a failure domain limits faults as in the reference simulator", () => {
+it("a failure domain limits faults as in the reference simulator", () => {
   const of = ["p", "q"] as const
   const budget = { total: 3, each: 2, of, maxConcurrent: undefined, groups: [{ of, maxConcurrent: 1, total: 2 }] }
   const kinds = fc.constantFrom("crashStop", "crashRecovery", "replacement", "pause")
@@ -184,7 +183,7 @@ slow("a failure domain limits faults as in the reference simulator", () => {
   compareWithSimulator(limited, 3)
 }, 3_600_000)
 
-slow("adding faults never hides a deadlock", () => {
+it("adding faults never hides a deadlock", () => {
   let deadlocks = 0
   let found = 0
   const verdictOf = (description: SystemDescription, property: string, maxStates: number) => {
@@ -209,7 +208,7 @@ slow("adding faults never hides a deadlock", () => {
   )
 }, 3_600_000)
 
-slow("the engine agrees with the naive twin on random systems", () => {
+it("the engine agrees with the naive twin on random systems", () => {
   fc.assert(
     fc.property(systemDescription, choices, (description, given) => {
       const states = agree(randomSystem(description), given, MAX_STATES)
