@@ -70,10 +70,10 @@ export class EagerSteps {
       const steps = this.#steps.get(set, centre) ?? this.#steps.set(set, centre, this.#find(set, source))
       for (const { isRepeatable, label, to } of steps) {
         this.tried++
-        if (to === set && source.every((one) => inboxes.afterEach(one, label[one.part]) === one)) continue
+        if (to === set && this.#addsNothing(source, label)) continue
         const seeds = inboxes.afterAll(source.with(set.part, to), label)
         // If each repetition adds a copy, the step would flood the network.
-        if (isRepeatable && !isSame(inboxes.afterAll(seeds, label), seeds)) continue
+        if (isRepeatable && !this.#addsNothing(seeds, label)) continue
         const product = closure.of(seeds)!
         if (!isSame(product, source)) return { seeds, product }
       }
@@ -84,6 +84,11 @@ export class EagerSteps {
   /** Whether a step that was found later lets an echo do more than send its reply. */
   isRefuted(): boolean {
     return this.#answered.values().some((echo) => this.#tools.graphs.soleReplyTo(echo) === undefined)
+  }
+
+  #addsNothing(product: Product, label: Changes): boolean {
+    for (const set of product) if (this.#tools.inboxes.afterEach(set, label[set.part]) !== set) return false
+    return true
   }
 
   #find(set: NodeSet, product: Product): ReadonlyArray<EagerStep> {
