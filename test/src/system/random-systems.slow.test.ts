@@ -152,6 +152,7 @@ const compareWithSimulator = (descriptions: fc.Arbitrary<SystemDescription>, run
   )
 }
 
+// oxlint-disable-next-line vitest/expect-expect -- `compareWithSimulator` asserts
 it("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
   compareWithSimulator(systemDescription, 15)
 }, 3_600_000)
@@ -174,6 +175,7 @@ const faultless = (description: SystemDescription): SystemDescription => ({
 })
 
 // Too few random systems have a domain that prevents a fault.
+// oxlint-disable-next-line vitest/expect-expect -- `compareWithSimulator` asserts
 it("a failure domain limits faults as in the reference simulator", () => {
   const of = ["p", "q"] as const
   const budget = { total: 3, each: 2, of, maxConcurrent: undefined, groups: [{ of, maxConcurrent: 1, total: 2 }] }
