@@ -7,7 +7,6 @@
  *
  * @module
  */
-import { Record } from "effect"
 import { type AnyModel, names } from "../../src/index.ts"
 import { isFuzzed, withoutCounts } from "../suite-definition/expected.ts"
 import { configurationsAt, type SizedConfiguration, type Sizing } from "../suite-definition/sizing.ts"
@@ -29,14 +28,6 @@ export interface SizePlan {
   readonly configurations: ReadonlyArray<SizedConfiguration>
 }
 
-/** A search in which the servers that never lead are symmetric. */
-interface SymmetricSearch {
-  /** The number of servers that may lead, starting from the first. */
-  readonly leaders: number
-  /** The largest size to search, if symmetry reduction allows more than that of the sizing. */
-  readonly largest?: number
-}
-
 /** The additions that are particular to one suite. */
 interface Additions {
   /** Further preliminary configurations. */
@@ -45,8 +36,8 @@ interface Additions {
   readonly rounds?: number
   /** Adapts the model of the walks to a size at which it would blame the correct protocol. */
   readonly fitted?: (model: AnyModel, size: number) => AnyModel
-  /** The searches that symmetry reduction speeds up, by name. */
-  readonly symmetric?: { readonly [check: string]: SymmetricSearch | undefined }
+  /** For each search that symmetric followers speed up: the number of servers that may lead, starting from the first. */
+  readonly leaders?: { readonly [check: string]: number | undefined }
 }
 
 /** The number of steps that a recovery may take was chosen for five servers, and more servers need more. */
@@ -55,16 +46,8 @@ const withoutStepLimit = (model: AnyModel, size: number): AnyModel =>
 
 const ADDITIONS: { readonly [suite: string]: Additions | undefined } = {
   "consensus/single-decree-paxos": { rounds: 400 },
-  "consensus/multi-paxos": {
-    rounds: 80,
-    fitted: withoutStepLimit,
-    symmetric: { safety: { leaders: 2, largest: 7 }, deadlock: { leaders: 1, largest: 9 } },
-  },
-  "replication/raft-cluster": {
-    rounds: 75,
-    fitted: withoutStepLimit,
-    symmetric: { safety: { leaders: 2 }, progress: { leaders: 1 } },
-  },
+  "consensus/multi-paxos": { rounds: 80, fitted: withoutStepLimit, leaders: { safety: 2, deadlock: 1 } },
+  "replication/raft-cluster": { rounds: 75, fitted: withoutStepLimit, leaders: { safety: 2, progress: 1 } },
   "lock/token-lock": { plus: ["loses-and-crashes-2"] },
   "replication/failover": { fitted: leavingOneCopy },
 }
@@ -95,19 +78,11 @@ const smallRows = ({ configurations, name: suite }: Suite): ReadonlyArray<Prelim
     .map(asPreliminary)
     .toSorted((one, other) => (one.maxStates ?? Number.MAX_VALUE) - (other.maxStates ?? Number.MAX_VALUE))
 
-/** As {@link configurationsAt}, with the symmetric searches of the suite. */
-const symmetricAt = (suite: Suite, sizing: Sizing, size: number): ReadonlyArray<SizedConfiguration> => {
-  const { symmetric = {} } = ADDITIONS[suite.name] ?? {}
-  const checks = Record.map(sizing.checks!, (check, name) => {
-    const largest = symmetric[name]?.largest
-    return largest === undefined ? check : { ...check, largest }
-  })
-  return configurationsAt(suite, { ...sizing, checks }, size).map((row) => {
-    const search = symmetric[row.name]
-    if (search === undefined) return row
-    const followers = names("s", row.size).slice(search.leaders)
-    return { ...row, model: (constants) => withSymmetricFollowers(row.model(constants), followers) }
-  })
+/** Declares the servers after the leaders symmetric, if the number of leaders is given. */
+const withSymmetry = (row: SizedConfiguration, leaders: number | undefined): SizedConfiguration => {
+  if (leaders === undefined) return row
+  const followers = names("s", row.size).slice(leaders)
+  return { ...row, model: (constants) => withSymmetricFollowers(row.model(constants), followers) }
 }
 
 /**
@@ -117,8 +92,9 @@ const symmetricAt = (suite: Suite, sizing: Sizing, size: number): ReadonlyArray<
  *   the lemmas and the symmetry of followers, so these are then left out.
  */
 export const sizePlan = (suite: Suite, sizing: Sizing, size: number, hasSettings = false): SizePlan => {
-  const { rounds, fitted = (model) => model }: Additions = ADDITIONS[suite.name] ?? {}
-  const sized = hasSettings ? configurationsAt(suite, sizing, size) : symmetricAt(suite, sizing, size)
+  const { rounds, leaders = {}, fitted = (model) => model }: Additions = ADDITIONS[suite.name] ?? {}
+  const sized = configurationsAt(suite, sizing, size)
+    .map((row) => hasSettings ? row : withSymmetry(row, leaders[row.name]))
   const { configuration, properties = [] } = sizing.checks!["walks"]
   const plain = sized.find(({ name }) => name === "walks")!
   const { model } = hasSettings ? plain : suite.configurations.find(({ name }) => name === configuration)!

@@ -3,8 +3,7 @@
  *
  * Each `largest` is chosen so that its search takes at most about a minute on one core. It is fixed, so that
  * the answer does not depend on the machine. Each check lists the main guarantees, and a witness if its
- * configuration has one that is reachable at every size. `size-plan.ts` adds the checks that look for bugs,
- * and takes some searches further by symmetry reduction.
+ * configuration has one that is reachable at every size. `size-plan.ts` adds the checks that look for bugs.
  *
  * @module
  */
