@@ -18,11 +18,12 @@ export type Local = { readonly phase: number; readonly got: string; readonly fla
 export const initial: Local = { phase: 0, got: "", flag: false }
 
 /** The constructors of these processes. */
-export const { input, next, process, send } = machine({
+const { input, next, process, send } = machine({
   durable: { phase: Schema.Int, got: Schema.String },
   volatile: { flag: Schema.Boolean },
   messages: Schema.TaggedUnion({ A: {}, B: {}, C: {}, D: {} }),
 })
+export { input, next, process }
 
 /** Sends one message for each letter. */
 export const sending = (to: string, tags: string) => Array.from(tags, (tag) => send(to, { _tag: tag as Tag }))
