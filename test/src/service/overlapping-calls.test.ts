@@ -69,3 +69,22 @@ it.each([
   run.timeout("proxy", "call-c1")
   expect(run.states.get("proxy")).toEqual({ circuit: "open", failures: 0, underWay: {} })
 })
+
+it("a circuit breaker sets the timer again for each call if inheritsTimer is off", () => {
+  const run = receiving(circuitBreaker({ ...proxy, inheritsTimer: false }), ["Call", 1])
+  run.after.clear()
+  run.dispatch("proxy", { _tag: "Message", message: { _tag: "Call", caller: "c1", id: 2, request: null } }, "c1")
+  expect(run.after.has("proxy: call-c1")).toBe(true)
+})
+
+it("a circuit breaker gives a probe its own timer, even if it replaces a call from before the circuit opened", () => {
+  const run = receiving(circuitBreaker({ ...proxy, callers: ["c1", "c2"] }), ["Call", 1])
+  const call = (caller: string, id: number) =>
+    run.dispatch("proxy", { _tag: "Message", message: { _tag: "Call", caller, id, request: null } }, caller)
+  call("c2", 1)
+  run.timeout("proxy", "call-c2")
+  run.timeout("proxy", "rest")
+  run.after.clear()
+  call("c1", 2)
+  expect(run.after.has("proxy: call-c1")).toBe(true)
+})
