@@ -50,7 +50,10 @@ export const outboxService = (
     readonly consumer: string
     /** The orders, each of which can be placed once. */
     readonly orders: ReadonlyArray<Schema.Json>
-    /** Maps an order to its event. Defaults to the order itself. It fails if it throws, or does not return JSON. */
+    /**
+     * Maps an order to its event. Defaults to the order itself. If it throws, or does not return JSON, the transaction
+     * is rolled back.
+     */
     readonly eventOf?: (order: Schema.Json) => Schema.Json
     /** The ticks between two polls of the outbox. Defaults to 1. */
     readonly period?: number
