@@ -39,8 +39,8 @@ const median = (numbers: ReadonlyArray<number>): number =>
 const rivalsOf = async (entry: Entry, folder: string): Promise<Record<string, (() => Run) | undefined | false>> => ({
   release: release !== undefined && await command(folder, release, entry),
   plain: entry.design !== undefined && unaudited("plain", entry),
-  "by hand": entry.byHand !== undefined && (() => {
-    const { output, seconds } = node("by-hand.ts", entry.byHand!)
+  specialised: entry.specialised !== undefined && (() => {
+    const { output, seconds } = node("specialised.ts", entry.specialised!)
     return { distinct: Number(output), seconds }
   }),
   SPIN: entry.promela !== undefined && spin(folder, entry.promela, entry.distinct),

@@ -5,8 +5,8 @@
  * @module
  */
 import type { AnyModel } from "../../src/index.ts"
-import type { ByHand } from "./by-hand.ts"
 import type { Design } from "./plain-search.ts"
+import type { Specialised } from "./specialised.ts"
 import { twoPhaseInPromela } from "./spin.ts"
 import type { TlaModel } from "./tlc.ts"
 
@@ -19,7 +19,7 @@ export interface Entry {
   readonly load?: () => Promise<() => AnyModel>
   readonly symmetry?: boolean
   readonly design?: () => Promise<Design>
-  readonly byHand?: ByHand
+  readonly specialised?: Specialised
   readonly promela?: string
   readonly tla?: TlaModel
   /** Whether the naive twin finishes within two minutes. */
@@ -81,7 +81,7 @@ export const corpus: ReadonlyArray<Entry> = [
     name: "CoffeeCan 1,000, step properties",
     distinct: 501_500,
     load: hard(({ CoffeeCan }) => CoffeeCan(1_000)),
-    byHand: "coffeeCan",
+    specialised: "coffeeCan",
     tla: {
       module: `${EXAMPLES}/CoffeeCan/CoffeeCan`,
       configuration: "CONSTANT MaxBeanCount = 1000 INIT Beans NEXT Next PROPERTIES MonotonicDecrease LoopInvariant",
@@ -94,7 +94,7 @@ export const corpus: ReadonlyArray<Entry> = [
     name: "ReadersWriters 4",
     distinct: 2_192_020,
     load: hard(({ ReadersWriters }) => ReadersWriters(4)),
-    byHand: "readersWriters",
+    specialised: "readersWriters",
     tla: {
       module: `${EXAMPLES}/ReadersWriters/ReadersWriters`,
       configuration: "CONSTANT NumActors = 4 INIT Init NEXT Next INVARIANT Safety",
@@ -104,7 +104,7 @@ export const corpus: ReadonlyArray<Entry> = [
     name: "GameOfLife 4 × 4",
     distinct: 65_536,
     load: hard(({ GameOfLife }) => GameOfLife(4)),
-    byHand: "gameOfLife",
+    specialised: "gameOfLife",
     tla: { module: `${EXAMPLES}/GameOfLife/GameOfLife`, configuration: "CONSTANT N = 4 SPECIFICATION Spec" },
   },
   {

@@ -1,6 +1,6 @@
 /**
  * The systems of `reach.ts` that have a liveness property. Each has a lost message and a crash, and is written as a user
- * would write it, without any reduction by hand.
+ * would write it, without any reduction coded in the model.
  *
  * @module
  */

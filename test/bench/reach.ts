@@ -6,7 +6,7 @@
  *   options do not reduce the search for liveness.
  * - `peers`: the same Paxos and two-phase commit in SPIN and TLC, if they are installed (see `tlc.ts`). The *exact* models
  *   have our states. The *pruned* ones keep messages in a set, restart in the step that crashes, and drop dead messages
- *   by hand. Paxos is checked for agreement, with symmetry; two-phase commit for termination, without it.
+ *   themselves. Paxos is checked for agreement, with symmetry; two-phase commit for termination, without it.
  *
  * Each check runs in a new process, on one thread. Our figures are CPU times, without loading the modules.
  *

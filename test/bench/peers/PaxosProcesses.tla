@@ -6,7 +6,7 @@ EXTENDS Integers, FiniteSets, TLC
 CONSTANTS Acceptor,
           Bag,     \* A delivery consumes its message, and one message may be lost. Otherwise messages are a growing set.
           Split,   \* Crash and restart are two steps, and a crash can fall between writing and sending. Otherwise one step.
-          Tidy,    \* A reduction by hand: drop the responses that their proposer will never use.
+          Tidy,    \* A reduction coded in the model: drop the responses that their proposer will never use.
           Forgets  \* A seeded bug: an acceptor's crash loses its promise and its vote.
 
 Proposer == {0, 1}  \* Proposer p leads ballot p, and prefers the value p + 1.

@@ -6,7 +6,7 @@ EXTENDS Integers, FiniteSets
 CONSTANTS N,
           Exact,  \* Touchstone's states: only the first delivery is fair, and a crash can fall between writing and sending.
                   \* Otherwise every delivery is fair, crash and restart are one step, and messages that can have no
-                  \* effect any more are dropped by hand.
+                  \* effect any more are dropped by the model itself.
           Silent  \* A seeded bug: no process responds to a decision request.
 
 C == 0

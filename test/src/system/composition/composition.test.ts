@@ -238,7 +238,7 @@ describe("a process whose roles have wires between them", () => {
   }
 
   it("behaves like a direct implementation", () => {
-    // The handwritten process discards the replies that it passes on.
+    // The process without composition discards the replies that it passes on.
     capturedWarnings()
     const chatty = systemDescription.map((description): SystemDescription => ({
       ...toOthers({

@@ -1,5 +1,5 @@
 /**
- * Plain breadth-first searches, written by hand for the models of `hard-models.ts`: `node test/bench/by-hand.ts NAME`
+ * Plain breadth-first searches, specialised for the models of `hard-models.ts`: `node test/bench/specialised.ts NAME`
  * prints the number of states. States are ordinary objects, with a string key in a `Set`, and no traces are stored.
  *
  * @module
@@ -92,7 +92,7 @@ const searches = {
   gameOfLife: () => gameOfLife(4),
 }
 
-/** The name of a hand-written search. */
-export type ByHand = keyof typeof searches
+/** The name of a specialised search. */
+export type Specialised = keyof typeof searches
 
-console.log(searches[process.argv[2] as ByHand]())
+console.log(searches[process.argv[2] as Specialised]())
