@@ -153,6 +153,38 @@ it.for([true, false])("keeps both copies if a crash forgets the first; crashes b
   expect(unmatchedSteps({ model: mayCrash ? model : onlyInSteps, step })).toEqual([])
 })
 
+it.for([["A", true], ["AA", false]] as const)(
+  "after %s, reports the reply to a second copy as unsent: %s",
+  ([tags, isUnsent]) => {
+    const A: Handler = (s) => s.phase === 0 ? advance(s) : next(s, sending("p", "C"))
+    const { model } = systemOf({ p: { ...telling(tags), receive: { C: () => ignore } }, q: { receive: { A } } })
+    expect(decoupled(model({})).vacuous?.some(({ name }) => name === "C is sent")).toBe(isUnsent)
+  },
+)
+
+it("counts the reply that a dead message would get in a later state as sent", () => {
+  const late = changingLate(() => ignore, replying("C"))
+  const { model } = systemOf({ p: { ...asking("A"), receive: { C: () => ignore } }, ...late })
+  expect(decoupled(model({})).vacuous?.map(({ name }) => name)).toEqual(["p receives C", "p takes a step"])
+})
+
+it("follows a node that was first reached by a crash, once it is reached without one", () => {
+  const q: Role = {
+    restart: (s) => next({ ...s, phase: s.phase === 3 ? 4 : 3 }),
+    inputs: { work: input((s) => s.phase < 3 ? next({ ...s, phase: s.phase + 1 }) : ignore) },
+  }
+  expect(unmatchedSteps(systemOf({ q }, { faults: { crashRecovery: 1 } }))).toEqual([])
+})
+
+it("keeps a successor whose nodes its parent reaches only by a crash", () => {
+  const q: Role = {
+    restart: (s) => next({ ...s, phase: s.phase + 1 }),
+    inputs: { tell: input((s) => advance(s, "p", "C")) },
+  }
+  const roles = { p: { receive: { C: () => ignore } }, q }
+  expect(unmatchedSteps(systemOf(roles, { faults: { crashRecovery: 1 } }))).toEqual([])
+})
+
 it.for([["Paxos", paxos, 182], ["two-phase commit", commit, 139]] as const)(
   "needs few products for %s with three nodes",
   ([, model, distinct]) => {
