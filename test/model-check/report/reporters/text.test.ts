@@ -43,6 +43,13 @@ describe("a report as text", () => {
 `)
   })
 
+  it("omits the new states of each action if the search does not count them, like a decoupled one", () => {
+    const report = Effect.runSync(check(lamp))
+    const uncounted = { ...report, coverage: [{ name: "switch", enabled: 2, fresh: 0 }] }
+    expect(outcomeText(outcome({ model: lamp, report: uncounted }), plain, true))
+      .toContain("  action  enabled\n  switch        2\n")
+  })
+
   it("shows in detail how a state is reached, and how often each action was enabled", () => {
     expect(outcomeText(outcome({ model: lamp }), plain, true)).toBe(`lamp.ts/lamp
   holds      boolean (always)
