@@ -20,10 +20,14 @@ it("recognises every abstract initial state, even if packing them widens the vec
   }
 })
 
-describe("a previously allowed step is still refuted", () => {
+// The kernel has its own copy of the loop, and would take over before the larger models reach their forbidden step.
+describe.each([
+  ["with the kernel", {}],
+  ["without the kernel", { kernel: Infinity }],
+])("%s, a previously allowed step is still refuted", (_, tuning) => {
   /** The length of the trace that refutes the refinement. */
   const refutedAfter = (concrete: AnyModel): number | undefined => {
-    const search = new ExplicitSearch(concrete)
+    const search = new ExplicitSearch(concrete, {}, tuning)
     while (!search.run(Infinity));
     return search.report().properties.find(({ name }) => name === "refined")?.trace?.steps.length
   }
