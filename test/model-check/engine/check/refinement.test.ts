@@ -20,6 +20,21 @@ it("recognises every abstract initial state, even if packing them widens the vec
   }
 })
 
+it("refutes a step that changes more than the abstract action does", () => {
+  const { action, model, refines } = variables({ x: [0, 1], y: [0, 1] })
+  const initial = { x: 0, y: 0 } as const
+  const abstract = model({ name: "abstract", initial, actions: { setX: action(() => ({ x: 1 })) } })
+  const concrete = model({
+    name: "concrete",
+    initial,
+    actions: { setBoth: action(() => ({ x: 1, y: 1 })) },
+    properties: { refined: refines(abstract, { x: (s) => s.x, y: (s) => s.y }) },
+  })
+  const search = new ExplicitSearch(concrete)
+  while (!search.run(Infinity));
+  expect(search.report().verdict).toBe("violated")
+})
+
 // The kernel has its own copy of the loop, and would take over before the larger models reach their forbidden step.
 describe.each([
   ["with the kernel", {}],
