@@ -15,6 +15,11 @@ const receiving = (process: AnyProcess, ...messages: ReadonlyArray<readonly [tag
   return run
 }
 
+const deliverCall = (run: HandDriven, caller: string, id: number): void => {
+  const message = { _tag: "Call", caller, id, request: null }
+  run.dispatch("proxy", { _tag: "Message", message }, caller)
+}
+
 const sentTo = (receiver: string, { inTransit }: HandDriven) =>
   inTransit.filter(({ to }) => to === receiver).map(({ message }) => message)
 
@@ -73,18 +78,16 @@ it.each([
 it("a circuit breaker sets the timer again for each call if inheritsTimer is off", () => {
   const run = receiving(circuitBreaker({ ...proxy, inheritsTimer: false }), ["Call", 1])
   run.after.clear()
-  run.dispatch("proxy", { _tag: "Message", message: { _tag: "Call", caller: "c1", id: 2, request: null } }, "c1")
+  deliverCall(run, "c1", 2)
   expect(run.after.has("proxy: call-c1")).toBe(true)
 })
 
 it("a circuit breaker gives a probe its own timer, even if it replaces a call from before the circuit opened", () => {
   const run = receiving(circuitBreaker({ ...proxy, callers: ["c1", "c2"] }), ["Call", 1])
-  const call = (caller: string, id: number) =>
-    run.dispatch("proxy", { _tag: "Message", message: { _tag: "Call", caller, id, request: null } }, caller)
-  call("c2", 1)
+  deliverCall(run, "c2", 1)
   run.timeout("proxy", "call-c2")
   run.timeout("proxy", "rest")
   run.after.clear()
-  call("c1", 2)
+  deliverCall(run, "c1", 2)
   expect(run.after.has("proxy: call-c1")).toBe(true)
 })
