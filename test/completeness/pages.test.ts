@@ -1,5 +1,7 @@
 /** The text that the site and the terminal need for each suite. */
 import { describe, expect, it } from "vitest"
+import { readReplays } from "../../docs/generator/story-replays.ts"
+import { storyConfigurations } from "../../docs/generator/story.ts"
 import { SYMPTOMS } from "../../docs/generator/symptoms.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { suites } from "../../model-check/suites/index.ts"
@@ -9,6 +11,16 @@ const words = (text: string): number => text.split(/\s+/).filter((word) => word 
 it("every suite has a page", () => {
   const lacking = suites.filter(({ page }) => page === undefined).map(({ name }) => name)
   expect(lacking, "write NAME.page.ts beside the suite, and pass it as the suite's `page`").toEqual([])
+})
+
+// Only the site's build finds a stale replay, because that needs the checker.
+it("every trace that a page draws has a replay", () => {
+  const replays = readReplays()
+  const drawn = suites.flatMap((suite) => [
+    ...suite.page?.good === undefined ? [] : [suite.name],
+    ...storyConfigurations(suite).map(({ name }) => `${suite.name}/${name}`),
+  ])
+  expect(drawn.filter((name) => !replays.has(name)), "run npm run counts -- --missing").toEqual([])
 })
 
 const pages = suites.flatMap(({ configurations, name, page }) =>

@@ -86,7 +86,8 @@ it.each(named)("model-check/suites/%s.ts has all the rows that it needs", (name,
   if (!isPorted(suite) && !name.startsWith("tutorials/")) expectPairs(suite)
   expectEvidence(suite)
   const isSymmetric = smallSymmetricRows(suite).length > 0
-  expect(isSymmetric, "if its symmetry has changed on purpose, update test/model-check/suites/symmetric-rows.ts")
+  const remedy = isSymmetric ? "add it to" : "unless it has lost its symmetry by mistake, remove it from"
+  expect(isSymmetric, `${remedy} SYMMETRIC_SUITES in test/model-check/suites/symmetric-rows.ts`)
     .toBe(SYMMETRIC_SUITES.has(name))
 })
 
