@@ -8,5 +8,6 @@ it("every shipped configuration has the profile full, and turns a rule off only 
     )
   ).filter(({ profile }) => profile !== undefined)
   expect(profiles.length).toBeGreaterThan(100)
-  expect(profiles.filter(({ profile }) => profile !== "full").map(({ name }) => name)).toEqual([])
+  const reduced = profiles.filter(({ profile }) => profile !== "full").map(({ name }) => name)
+  expect(reduced, `pass profile: "full" to the constructors in these configurations`).toEqual([])
 })
