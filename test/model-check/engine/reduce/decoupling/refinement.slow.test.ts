@@ -2,9 +2,11 @@
  * Refinements under the decoupled search: each condition for its soundness, on a system that depends on it.
  */
 import { Effect, Schema } from "effect"
-import { beforeEach, expect, it } from "vitest"
+import { beforeEach, expect, it, onTestFinished, vi } from "vitest"
 import { check, type CheckOptions } from "../../../../../model-check/check/check.ts"
 import { DecoupledSearch } from "../../../../../model-check/engine/explore/decoupled-search.ts"
+import { ProductChecks } from "../../../../../model-check/engine/explore/product-checks.ts"
+import { LimitReached } from "../../../../../model-check/engine/memory.ts"
 import { decisionReplied, singleDecree, withVotes } from "../../../../../spec/consensus/index.ts"
 import { majority, singleDecreePaxos } from "../../../../../src/consensus/index.ts"
 import {
@@ -238,6 +240,20 @@ it("keeps the other verdicts if a refinement has too many cases", () => {
     verdicts: ["holds", "incomplete"],
     said: expect.stringContaining("not decoupled for every property: counts has too many cases"),
   })
+})
+
+it("says which verdicts are decoupled if a refinement runs out of memory", () => {
+  const refine = vi.spyOn(ProductChecks.prototype, "refine").mockImplementation(() => {
+    throw new LimitReached()
+  })
+  onTestFinished(() => refine.mockRestore())
+  const { always, model } = systemOf({ p: countingTo(6), q: countingTo(6) })
+  const both = model({ small: always((s: any) => sum(s) <= 12), counts: changing(sum, () => true) })
+  const report = checked(both, { maxStates: 2 })
+  expect(report).toMatchObject({ verdict: "incomplete", verdicts: ["holds", "incomplete"] })
+  expect(report.said).toContain("not decoupled for every property: a decoupled search reached the limit memory")
+  expect(report.said).toContain("a decoupled search decided small in")
+  expect(checked(both).verdicts).toEqual(["holds", "holds"])
 })
 
 it("reports the other verdicts, the counts and the coverage if it is interrupted in a refinement", () => {
