@@ -371,6 +371,14 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
     for (const name of ["check.mts", "check.cts"]) {
       expect(await tsx(name, `${consumer}enum Size { One }`)).toEqual({ status: 0, output: "true holds 4 holds 288\n" })
     }
+    // A module that imports CommonJS gets a second instance of effect. The error's advice avoids that.
+    const importing = (file: string) => {
+      writeFileSync(join(project, file), model)
+      return tsx("mixed.mts", consumer.replace(model, `import { counter } from "./${file}"\n`))
+    }
+    expect(await importing("counter.cts"))
+      .toMatchObject({ status: 1, output: expect.stringContaining("give your files the extension .mts") })
+    expect(await importing("counter.mts")).toEqual({ status: 0, output: "true holds 4 holds 288\n" })
     const withFastCheck = simulated("node:test").replace(/.*needs fast-check.*/, "")
     expect(await tsx("node.test.ts", withFastCheck))
       .toMatchObject({ status: 0, output: expect.stringContaining("pass 1") })

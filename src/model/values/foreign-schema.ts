@@ -47,7 +47,9 @@ const isForeign = (ast: SchemaAST.AST): boolean => {
 /** The reason to reject a Schema from another copy of `effect`, or undefined if it is from ours. */
 export const foreignSchemaError = (schema: Schema.Top): string | undefined =>
   isForeign(schema.ast) ?
-    "its Schema comes from a different copy of effect than Touchstone's; install a single copy (npm ls effect lists them)" :
+    "its Schema comes from a different copy of effect than Touchstone's; install a single copy (npm ls effect lists them). " +
+    `If there is only one, a loader such as tsx has also compiled it to CommonJS: set "type": "module" in package.json, ` +
+    "or give your files the extension .mts" :
     undefined
 
 /**
