@@ -142,5 +142,6 @@ it("ABD stays safe, but can block, when stops and restarts together affect a maj
   fuzz({ ...model, properties: safety }, models(100), 300)
   const effort = { walks: 10_000, depth: 300, seed: replay.seed, shrinks: true }
   const { counterexample } = search({ ...model, properties: { answered: answered } }, effort)
-  expect(String(counterexample)).toMatch(/deliverAndCrash[^]*violates answered/)
+  // The crash may lose a reply during the step that sends it, or afterwards.
+  expect(String(counterexample)).toMatch(/(?:deliverAndCrash|loseUnsent)[^]*violates answered/)
 })
