@@ -143,5 +143,5 @@ it("ABD stays safe, but can block, when stops and restarts together affect a maj
   const effort = { walks: 10_000, depth: 300, seed: replay.seed, shrinks: true }
   const { counterexample } = search({ ...model, properties: { answered: answered } }, effort)
   // The crash may lose a reply during the step that sends it, or afterwards.
-  expect(String(counterexample)).toMatch(/(?:deliverAndCrash|loseUnsent)[^]*violates answered/)
+  expect(String(counterexample)).toMatch(/(?:deliverAndCrash|\bcrash\b[^]*loseUnsent)[^]*violates answered/)
 })
