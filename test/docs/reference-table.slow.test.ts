@@ -87,7 +87,8 @@ describe("the table of reference protocols", () => {
     expect(cellsOf("commit/two-phase-commit", "agreement", "terminates"))
       .toEqual(["✓", "✓", "✓", "[✓](docs/conformance-clusters.md#atomic-commit)"])
     expect(cellsOf("service/circuit-breaker", "closes")[1]).toBe("–")
-    expect(cellsOf("service/retry-budget", "bounded").slice(2)).toEqual(["✓", "–"])
+    expect(cellsOf("service/retry-budget", "bounded").slice(2))
+      .toEqual(["[one retrier](docs/proofs.md#shipped-proofs)", "–"])
     expect(cellsOf("service/saga", "whole")[2]).toBe("[three steps](docs/proofs.md#shipped-proofs)")
   })
 
