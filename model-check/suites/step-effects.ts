@@ -2,7 +2,8 @@
  * What a step has done, for the sentences of pages.
  *
  * A page also narrates the seeded bugs, in which a handler omits or changes its usual effect. So a sentence that names an
- * effect must look for it. A step without a sentence gets a generic one, and a report shows its changes.
+ * effect must look for it, and gives no reason that only the correct protocol has: it counts the votes instead of calling
+ * them a quorum. A step without a sentence gets a generic one, and a report shows its changes.
  *
  * @module
  */
@@ -13,27 +14,56 @@ import type { Sentences, StepDetails } from "../suite-definition/protocol-page.t
 
 type Sentence = Sentences[string]
 
-/** Counts a process's messages with these tags. One that a retaining network has yet to deliver counts twice. */
-export const countInFlight = (state: any, process: string, tags: ReadonlyArray<string>): number => {
+/** A process's messages in flight. One that a retaining network has yet to deliver is listed twice. */
+export const messagesInFlight = (state: any, process: string): ReadonlyArray<any> => {
   const { channels = {}, network = [], [UNDELIVERED]: undelivered = [] } = state
   const queued = Object.keys(state.state).flatMap((to) => channels[channelName({ from: process, to })] ?? [])
   return [
     ...queued.map((held) => held._tag === "Aged" ? held.message : held),
     ...[...network, ...undelivered].filter(({ from }) => from === process).map(({ message }) => message),
-  ].filter(({ _tag }) => tags.includes(_tag)).length
+  ]
 }
 
+/** Counts a process's messages in flight that have these tags. */
+export const countInFlight = (state: any, process: string, tags: ReadonlyArray<string>): number =>
+  messagesInFlight(state, process).filter(({ _tag }) => tags.includes(_tag)).length
+
+type Transition = Pick<StepDetails, "after" | "before" | "process">
+
 /** Whether a step's process sends a message with one of these tags. A message to a stopped process leaves no trace. */
-export const isSent = (
-  { after, before, process }: Pick<StepDetails, "after" | "before" | "process">,
-  ...tags: ReadonlyArray<string>
-): boolean => countInFlight(after, process, tags) > countInFlight(before, process, tags)
+export const isSent = ({ after, before, process }: Transition, ...tags: ReadonlyArray<string>): boolean =>
+  countInFlight(after, process, tags) > countInFlight(before, process, tags)
+
+/** The distinct messages that a step's process sends. */
+export const sentIn = ({ after, before, process }: Transition): ReadonlyArray<any> => {
+  const [earlier, later] = [before, after].map((state) =>
+    Map.groupBy(messagesInFlight(state, process), (one) => encode(one))
+  )
+  return [...later].flatMap(([key, copies]) => copies.length > (earlier.get(key)?.length ?? 0) ? [copies[0]] : [])
+}
 
 /** Whether a step changes the state of its process, or one field of it. */
 export const isChanged = ({ after, before, process }: StepDetails, field?: string): boolean => {
   const valueIn = ({ state }: any): string => encode(field === undefined ? state[process] : state[process][field])
   return valueIn(after) !== valueIn(before)
 }
+
+/** Whether a step changes the state of its process or a timer, or sends a message. */
+const hasEffect = (step: StepDetails): boolean =>
+  isChanged(step) || encode(step.after.timers ?? []) !== encode(step.before.timers ?? []) || sentIn(step).length > 0
+
+/**
+ * The sentence for a message that its receiver may miss. Suites model a broken link by a receiver that does nothing, and
+ * "receives" would contradict such a scenario.
+ *
+ * @param what - names the message, at the start of a sentence.
+ */
+export const unlessIgnored = (what: string, sentence: (step: StepDetails) => string | undefined): Sentence => (step) =>
+  hasEffect(step) ? sentence(step) : `${what} from ${step.from} has no effect on ${step.process}.`
+
+/** Counts the distinct voters among all possible ones: `2 of 3`. */
+export const tally = (voters: ReadonlyArray<string>, all: ReadonlyArray<string>): string =>
+  `${all.filter((one) => voters.includes(one)).length} of ${all.length}`
 
 /** A sentence for only those steps that satisfy a condition. */
 export const onlyIf = (condition: (step: StepDetails) => boolean, sentence: Sentence): Sentence => (step) => {

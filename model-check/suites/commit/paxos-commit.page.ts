@@ -53,7 +53,7 @@ export const paxosCommitPage: ProtocolPage = {
     Phase2b: ({ after, before, from, process }) =>
       decided(after, process) === decided(before, process)
         ? `${process} learns what ${from} accepted.`
-        : `${process} has a quorum: ${decided(after, process)}.`,
+        : `${process} learns what ${from} accepted, and decides: ${decided(after, process)}.`,
     Commit: onlyIf(isChanged, ({ process }) => `${process} commits.`),
     Abort: onlyIf(isChanged, ({ process }) => `${process} aborts.`),
     DecisionRequest: ({ from, process }) => `${from} asks ${process} for the decision.`,

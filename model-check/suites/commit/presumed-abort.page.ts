@@ -22,9 +22,11 @@ const decided = (s: any, process: string): string => {
 
 const RECORDS = { prepareRecord: "prepare", commitRecord: "commit", abortRecord: "abort", endRecord: "end" }
 
-/** Narrates the receipt of a vote, or the commit if it was the last vote. */
+/** Narrates the receipt of a vote, and the commit if one follows. */
 const narrateVote = (text: string) => ({ after, before }: { readonly after: any; readonly before: any }): string =>
-  decided(after, COORDINATOR) === decided(before, COORDINATOR) ? text : "All votes are in. The coordinator commits."
+  decided(after, COORDINATOR) === "committed" && decided(before, COORDINATOR) !== "committed"
+    ? `${text} It commits.`
+    : text
 
 /** The page of presumed abort. */
 export const presumedAbortPage: ProtocolPage = {

@@ -62,12 +62,12 @@ export const threePhaseCommitPage: ProtocolPage = {
     vote: onlyIf(isVoteLogged, ({ args, process }) => `${process} votes ${args["yes"] ? "yes" : "no, and aborts"}.`),
     Yes: ({ after, before, from }) =>
       isReady(after, COORDINATOR) && !isReady(before, COORDINATOR)
-        ? "All votes are yes. The coordinator pre-commits."
+        ? `The coordinator receives a yes from ${from}, and pre-commits.`
         : `The coordinator receives a yes from ${from}.`,
     PreCommit: ({ process }) => `${process} pre-commits.`,
     Ack: ({ after, from, process }) =>
       decided(after, process) === "committed"
-        ? "All have acknowledged. It commits."
+        ? `${subject(process)} receives the ack from ${from}, and commits.`
         : decided(after, process) === "aborted"
         ? `${process} receives the ack from ${from}, and aborts.`
         : `${subject(process)} receives the ack from ${from}.`,

@@ -52,14 +52,18 @@ export const pessimisticLockPage: ProtocolPage = {
     Refused: ({ process }) => `${process} does not get the lock.`,
     Release: (step) =>
       `The server receives the release of ${step.from}${isChanged(step, "owner") ? ", and frees the lock" : ""}.`,
-    Extend: (step) => isSent(step, "Extended") ? `The server extends the lease of ${step.from}.` : undefined,
+    Extend: (step) => {
+      if (isChanged(step, "owner")) return `The server gives the lock to ${step.from}, which had no lease to extend.`
+      return isSent(step, "Extended") ? `The server extends the lease of ${step.from}.` : undefined
+    },
     Extended: ({ process }) => `${process} receives the extension.`,
     Released: ({ process }) => `${process} learns that the lock is released.`,
     timeout: (step) => {
       const { process, timer } = step
       if (timer === "expire") return isChanged(step, "owner") ? "The lease expires. The lock is free." : undefined
       if (isSent(step, "Extend")) return `${process} requests an extension.`
-      return isChanged(step, "phase") ? `The term of ${process} ends, and it stops.` : undefined
+      if (!isChanged(step, "phase")) return undefined
+      return `The term of ${process} ends, and it stops${step.before.phase[process] === "waiting" ? " waiting" : ""}.`
     },
     tick: "Time passes.",
     pause: ({ process }) => `${process} is paused.`,
@@ -98,7 +102,7 @@ export const pessimisticLockPage: ProtocolPage = {
         id: "no-margin",
         title: "A lease without a margin leaves two lock holders",
         why:
-          "The lease must outlast the client's term, which includes the messages before the work. Here it is one tick shorter.",
+          "The lease must outlast the client's term, which includes the messages before the work. Here both end in the same tick.",
         end: "Both clients believe that they hold the lock.",
         rule: "Make the lease at least `minLease(term, clock)`.",
         troubles: ["Two clients hold the lock"],

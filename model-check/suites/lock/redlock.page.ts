@@ -53,7 +53,7 @@ export const redlockPage: ProtocolPage = {
     Ok: (step) => {
       const { after, before, from, process } = step
       return after.phase[process] === "holding" && before.phase[process] !== "holding"
-        ? `${process} has a majority, and holds the lock.`
+        ? `${process} has the key on ${from}, and holds the lock.`
         : `${process} has the key on ${from}${isSent(step, "Set") ? ", and asks the next node" : ""}.`
     },
     Nil: ({ after, before, process }) =>
@@ -73,7 +73,7 @@ export const redlockPage: ProtocolPage = {
         ? `${process} retries.`
         : timer === "end"
         ? `The term of ${process} ends.`
-        : `${process} has no majority, and releases its keys.`),
+        : `${process} times out, and releases its keys.`),
     tick: "Time passes.",
     jump: ({ process }) => `The clock of ${process} jumps ahead.`,
     pause: ({ process }) => `${process} is paused.`,

@@ -52,7 +52,7 @@ export const abdRegisterPage: ProtocolPage = {
       if (phase._tag === "Querying") return `${process} learns that ${from} has ${message.version.value}.`
       if (phase._tag === "Idle") return `${process} has read ${lastResultOf(after, process)}.`
       return asked._tag === "Write"
-        ? `${process} has the latest version number and starts to write.`
+        ? `${process} picks a version number and starts to write.`
         : `${process} picks ${phase.answer.value} and writes it back.`
     },
     Store: ({ after, before, process }) => {

@@ -5,12 +5,14 @@
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { nameOf, narrateInvocation } from "../service-narration.ts"
-import { isChanged, isSent } from "../step-effects.ts"
+import { isChanged, isSent, onlyIf, unlessIgnored } from "../step-effects.ts"
 
 const isServer = (process: string): boolean => /^s\d/.test(process)
 
 const leads = (s: any, process: string): boolean =>
   isServer(process) && s.state[process].sessions !== null && s.state[process].view.members[0] === process
+
+const subject = (process: string): string => process === "manager" ? "The manager" : process
 
 const formatMembers = (names: ReadonlyArray<string>): string => names.length === 0 ? "none" : names.join(", ")
 
@@ -72,42 +74,48 @@ export const failoverPage: ProtocolPage = {
       return `${process} is in a later view than ${from}${isSent(step, "Copied") ? ", but confirms" : ""}.`
     },
     Copied: ({ from, process }) => `${process} receives the confirmation of ${from}.`,
-    State: ({ from, process }) => `${process} receives the state from ${from}.`,
+    State: unlessIgnored("The state", ({ from, process }) => `${process} receives the state from ${from}.`),
     Response: ({ process }) => `${process} receives its response.`,
     Chunk: ({ process }) => `${process} receives a part of the state.`,
     SessionExpired: ({ process }) => `${process} learns that it has no session.`,
     StateQuery: ({ process }) => `${process} is asked whether it has the state.`,
     HasState: ({ from }) => `The manager learns that ${from} has the state.`,
-    Lead: ({ after, before, from }) =>
-      after.state.manager.view.number === before.state.manager.view.number
-        ? `The manager rejects ${from}, whose view is outdated.`
-        : `The manager makes ${from} the primary of view ${after.state.manager.view.number}.`,
+    Lead: (step) => {
+      const { after, from, message } = step
+      const { number } = after.state.manager.view
+      if (isChanged(step, "view")) return `The manager makes ${from} the primary of view ${number}.`
+      return message.view < number ? `The manager rejects ${from}, whose view is outdated.` : undefined
+    },
     Ping: ({ from }) => `The manager responds to the ping of ${from}.`,
     Pong: ({ process }) => `${process} learns that it can receive messages.`,
-    Promote: ({ after, before, message }) =>
-      after.state.manager.view.number === before.state.manager.view.number
-        ? "The manager asks the primary to hand over."
-        : `The manager promotes ${message.server}.`,
-    HandOver: ({ message, process }) => `${process} stops serving and hands over to ${message.to}.`,
-    TakeOver: ({ process }) => `${process} is up to date and asks to be promoted.`,
+    Promote: (step) => {
+      if (isChanged(step, "view")) return `The manager promotes ${step.message.server}.`
+      return isSent(step, "HandOver") ? "The manager asks the primary to hand over." : undefined
+    },
+    HandOver: onlyIf(isChanged, ({ message, process }) => `${process} stops serving and hands over to ${message.to}.`),
+    TakeOver: onlyIf((step) => isSent(step, "Lead"), ({ process }) => `${process} asks to be promoted.`),
     Join: ({ from }) => `The manager receives the join request of ${from}.`,
     Complete: "The manager learns that all members have the state.",
-    NewView: ({ after, process }) =>
+    NewView: unlessIgnored("A view", ({ after, message, process }) =>
       leads(after, process)
         ? `${process} is the primary of view ${after.state[process].view.number}.`
-        : `${process} receives view ${after.state[process].view.number}.`,
+        : `${process} receives view ${message.view.number}.`),
     timeout: (step) => {
-      const { after, process, timer } = step
+      const { after, before, process, timer } = step
       if (timer in after.state) {
+        if (leads(after, process) && !leads(before, process)) {
+          return `${process} suspects ${timer}, and promotes itself.`
+        }
         return `${process} suspects ${timer}${isSent(step, "Response") ? ", and responds" : ""}.`
       }
       return isSent(step, "Heartbeat") ? `${process} sends heartbeats.` : undefined
     },
-    Heartbeat: ({ from, process }) => `${process} receives a heartbeat from ${from}.`,
+    Heartbeat: unlessIgnored("A heartbeat", ({ from, process }) => `${process} receives a heartbeat from ${from}.`),
     tick: "Time passes.",
     stop: ({ process }) => `${process} stops permanently.`,
-    crash: ({ process }) => isServer(process) ? `${process} crashes and loses its state.` : `${process} crashes.`,
-    restart: ({ process }) => isServer(process) ? `${process} restarts and asks to join.` : `${process} restarts.`,
+    crash: ({ process }) =>
+      isServer(process) ? `${process} crashes and loses its state.` : `${subject(process)} crashes.`,
+    restart: (step) => `${subject(step.process)} restarts${isSent(step, "Join") ? " and asks to join" : ""}.`,
   },
   claims: {
     linearizable: "the history is linearizable",
@@ -144,7 +152,7 @@ export const failoverPage: ProtocolPage = {
         id: "stale-primary",
         title: "The old primary is re-elected with stale state",
         why:
-          "s1 was frozen while s2 took over. It now asks to be promoted, and the manager does not compare view numbers.",
+          "s1 does not know yet that s2 has taken over. It asks to be promoted, and the manager does not compare view numbers.",
         end: "s1 is the primary again, and everything that s2 did is discarded.",
         rule: "A candidate names the latest view that it knows, and the manager rejects an outdated one.",
         helps: `Patroni has compared timelines since this report: ${report("patroni/patroni", 2787)}.`,

@@ -4,8 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { isSent } from "../step-effects.ts"
-import { raftClusterPage } from "./raft-cluster.page.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
+import { isAppended, raftClusterPage, tallyWithSender } from "./raft-cluster.page.ts"
 
 /** The page of the reads of Raft. */
 export const raftReadsPage: ProtocolPage = {
@@ -27,13 +27,11 @@ export const raftReadsPage: ProtocolPage = {
     ...raftClusterPage.words,
     ask: ({ args, process }) =>
       args["operation"]._tag === "Read" ? `${process} starts a read.` : `${process} starts a write.`,
-    Request: ({ after, before, from, process }) => {
-      if (after.state[process].log.length > before.state[process].log.length) {
-        return `${process} appends the write of ${from} to its log.`
-      }
-      return after.state[process].role.asked > (before.state[process].role.asked ?? 0)
-        ? `${process} asks its followers to confirm its leadership.`
-        : `${process} answers ${from} immediately.`
+    Request: (step) => {
+      const { from, process } = step
+      if (isAppended(step)) return `${process} appends the write of ${from} to its log.`
+      if (isSent(step, "Confirm")) return `${process} asks its followers to confirm its leadership.`
+      return isSent(step, "Response") ? `${process} answers ${from} immediately.` : undefined
     },
     Confirm: (step) => {
       const { after, from, message, process } = step
@@ -43,14 +41,23 @@ export const raftReadsPage: ProtocolPage = {
         ? `${process} confirms that ${from} is the leader.`
         : undefined
     },
-    Confirmed: ({ after, before, from, process }) =>
-      after.state[process].role.lease === "held" && before.state[process].role.lease !== "held"
-        ? `${process} has a majority, answers, and holds a lease.`
-        : `${process} is confirmed by ${from}.`,
-    Response: ({ message, process }) =>
-      message.result._tag === "ReadOk"
-        ? `${process} reads ${message.result.value}.`
-        : `The write of ${process} completes.`,
+    Confirmed: (step) => {
+      const { after, before, from, process } = step
+      const { confirmed = [], lease } = before.state[process].role
+      const confirmations = `${process} has ${tallyWithSender(step, confirmed)} confirmations`
+      const answers = isSent(step, "Response")
+      if (after.state[process].role.lease === "held" && lease !== "held") {
+        return `${confirmations}${answers ? ", answers" : ""}, and holds a lease.`
+      }
+      return answers ? `${confirmations}, and answers.` : `${process} receives the confirmation of ${from}.`
+    },
+    Response: onlyIf(
+      isChanged,
+      ({ message, process }) =>
+        message.result._tag === "ReadOk"
+          ? `${process} reads ${message.result.value}.`
+          : `The write of ${process} completes.`,
+    ),
     tick: "Time passes.",
   },
   claims: {

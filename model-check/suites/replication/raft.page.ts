@@ -48,7 +48,7 @@ export const raftPage: ProtocolPage = {
         ? `${s} adds ${server} to the configuration.`
         : `${s} removes ${server} from the configuration.`,
     update: ({ args }) => `${args["s"]} replicates its log to ${args["f"]}.`,
-    commit: ({ args }) => `${args["s"]} commits the entries that a majority stores.`,
+    commit: ({ args }) => `${args["s"]} commits its entries.`,
   },
   claims: {
     electionSafety: "each term has at most one leader",

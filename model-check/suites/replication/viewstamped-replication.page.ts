@@ -26,7 +26,7 @@ const leads = (s: any, replica: string): boolean => {
 const narrateViewChange = (event: NarratedEvent): string => {
   const { after, before, from, process } = event
   if (leads(after, process) && !leads(before, process)) {
-    return `${process} has a quorum of logs and starts view ${after.state[process].view}.`
+    return `${process} receives the ${event.message._tag} of ${from} and starts view ${after.state[process].view}.`
   }
   if (after.state[process].view > before.state[process].view) {
     return `${process} leaves view ${before.state[process].view}, ${
@@ -78,7 +78,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
     Prepare: ({ process }) => `${process} logs the request.`,
     PrepareOk: (event) =>
       isSent(event, "Response")
-        ? `${event.process} has a quorum, commits and responds.`
+        ? `${event.process} receives the confirmation of ${event.from}, commits and responds.`
         : `${event.process} receives the confirmation of ${event.from}.`,
     Commit: ({ process }) => `${process} learns the commit number.`,
     timeout: onlyIf(

@@ -36,11 +36,11 @@ const narrateOrchestrator = ({ after, before }: StepDetails): string => {
   }
   switch (phaseOf(after)) {
     case "done":
-      return "The saga completes, and the customer is notified."
+      return "The orchestrator reports that the saga is complete."
     case "undone":
-      return "The saga is compensated, and the customer is notified."
+      return "The orchestrator reports that the saga is compensated."
     case "undoing":
-      return "The orchestrator compensates the previous step."
+      return "The orchestrator requests the compensation of the previous step."
     default:
       return "The orchestrator requests the next step."
   }

@@ -36,12 +36,12 @@ export const linearizableRegisterPage: ProtocolPage = {
     AckQuery: ({ after, from, process }) => {
       const { known, phase } = after.state[process]
       if (phase._tag !== "Phase2") return `${process} receives the value of ${from}.`
-      return `${process} has a majority, and sends ${phase.read ?? known.value} to all.`
+      return `${process} receives the value of ${from}, and sends ${phase.read ?? known.value} to all.`
     },
     Record: ({ after, process }) => `${process} has ${after.state[process].known.value}.`,
     AckRecord: ({ after, from, process }) =>
       after.state[process].phase._tag === "Idle"
-        ? `A majority has it, so ${process} responds.`
+        ? `${process} receives the acknowledgement of ${from}, and responds.`
         : `${process} receives the acknowledgement of ${from}.`,
   },
   claims: { linearizable: "the history is linearizable" },

@@ -38,7 +38,7 @@ export const paxosRegisterPage: ProtocolPage = {
     Accept: ({ message, process }) => `${process} accepts ${message.proposal.value}.`,
     Accepted: ({ after, process }) =>
       after.state[process].decided
-        ? `A majority has accepted it, so ${process} responds.`
+        ? `${process} receives another vote, and responds.`
         : `${process} receives another vote.`,
     Decided: ({ message, process }) => `${process} learns that ${message.proposal.value} is decided.`,
   },

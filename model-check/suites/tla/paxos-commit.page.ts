@@ -41,8 +41,8 @@ export const paxosCommitPage: ProtocolPage = {
     phase1b: ({ args }) => `${args["acc"]} joins ballot ${args["bal"]}.`,
     phase2a: ({ after, args }) => `The leader proposes “${proposed(after.messages, args)}”.`,
     phase2b: ({ args }) => `${args["acc"]} votes “${args["val"]}” in ballot ${args["bal"]}.`,
-    decideCommit: "A majority has voted “prepared”: commit.",
-    decideAbort: "A majority has voted “aborted”: abort.",
+    decideCommit: "The leader decides to commit.",
+    decideAbort: "The leader decides to abort.",
   },
   claims: RM_PROPERTIES,
   configurations: {

@@ -44,7 +44,8 @@ export const paxosPage: ProtocolPage = {
       }`
     },
     phase2aFree: ({ args }) => `The leader of ballot ${args["bal"]} proposes ${args["val"]}.`,
-    phase2aBound: ({ args }) => `The leader of ballot ${args["report"].bal} must propose ${args["val"]}.`,
+    phase2aBound: ({ args }) =>
+      `The leader of ballot ${args["report"].bal} proposes ${args["val"]} after a reported vote.`,
     phase2b: ({ args }) => `${args["acc"]} votes for ${args["val"]} in ballot ${args["bal"]}.`,
   },
   claims: {

@@ -28,7 +28,7 @@ export const standardRaftPage: ProtocolPage = {
     start: "There is no leader, and all logs are empty.",
     Restart: ({ args }) => `${args["i"]} restarts, and keeps its term, its vote and its log.`,
     RequestVote: ({ after, args }) => `${args["i"]} requests votes in term ${after.currentTerm[args["i"]]}.`,
-    BecomeLeader: ({ args }) => `${args["i"]} has a majority, and leads.`,
+    BecomeLeader: ({ args }) => `${args["i"]} becomes the leader.`,
     ClientRequest: ({ args }) => `A client sends ${args["v"]} to ${args["i"]}.`,
     AdvanceCommitIndex: ({ args }) => `${args["i"]} advances its commit index.`,
     AppendEntries: ({ args }) => `${args["i"]} sends ${args["j"]} its next entry, or a heartbeat.`,

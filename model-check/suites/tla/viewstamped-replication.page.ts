@@ -46,7 +46,7 @@ export const viewstampedReplicationSpecificationPage: ProtocolPage = {
     ReceiveHigherDVC: ({ after, args: { m } }) =>
       `Replica ${m.dest} advances to view ${after.rep_view_number[m.dest]}.`,
     ReceiveMatchingDVC: ({ args: { m } }) => `Replica ${m.dest} receives the log of ${m.source}.`,
-    SendSV: ({ args: { r } }) => `Replica ${r} has a majority of logs, and becomes primary.`,
+    SendSV: ({ args: { r } }) => `Replica ${r} starts its view as the primary.`,
     ReceiveSV: ({ args: { m } }) => `Replica ${m.dest} adopts the log of ${m.source}.`,
   },
   claims: {

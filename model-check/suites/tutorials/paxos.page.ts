@@ -43,7 +43,7 @@ export const tutorialConsensusPage: ProtocolPage = {
     Accepted: ({ after, before, from, process }) =>
       after.decided[process] === before.decided[process]
         ? `${process} receives a vote from ${from}.`
-        : `${process} has enough votes: ${after.decided[process]}.`,
+        : `${process} receives a vote from ${from}, and decides ${after.decided[process]}.`,
     Refused: ({ from, process }) => `${process} receives a rejection from ${from}.`,
     stop: ({ process }) => `${process} crashes permanently.`,
     crash: ({ process }) => `${process} crashes.`,

@@ -170,6 +170,25 @@ describe("the report of a shipped row", () => {
     ["lock/pessimistic-lock/margin-too-small-2", /Time passes\. The clock of server runs faster\./],
     ["lock/leader-election/timeout-too-short-1", /c1 ignores the confirmation/],
     ["service/deadline/sabotage-never-stops", /reaches its deadline, but does not stop/],
+    // A sentence counts votes, since a bug may act on too few.
+    ["consensus/single-decree-paxos/sabotage-proposal-unsafe", /p2 has 1 of 3 promises, and proposes v2/],
+    ["consensus/single-decree-paxos/sabotage-vote-assumed", /2 of 3 promises[^]*p2 has 1 of 3 votes, and decides/],
+    ["consensus/multi-paxos/sabotage-promise-missing", /s2 times out, and leads with 1 of 3 promises/],
+    ["replication/raft-cluster/sabotage-learner-counted", /2 of 3 copies[^]*s1 counts 1 of 3 copies, and commits/],
+    // It names the effect that the step has, and not the one that the rule has.
+    ["consensus/multi-paxos/sabotage-promise-broken", /s3 votes for c1\.2, despite its promise/],
+    ["replication/raft-cluster/sabotage-no-retention", /s1 appends the request of c1, and responds/],
+    ["replication/raft-cluster/sabotage-other-removed", /s1: change\(server: s1\)/],
+    ["commit/presumed-abort/sabotage-misheard-vote", /^(?![^]*commits\.)/],
+    ["lock/pessimistic-lock/sabotage-revived", /gives the lock to c1, which had no lease/],
+    ["service/transactional-outbox/sabotage-above-the-last", /The relay polls, and sends o2\./],
+    ["service/saga/cannot-be-undone", /order1 requests the compensation of/],
+    ["service/circuit-breaker/sabotage-reported-twice", /c1 reports the failure again/],
+    ["service/deadline/way-not-counted", /one tick more[^]*waits for 4 ticks[^]*with 3 ticks left/],
+    // It tells calls and orders apart, and a receiver behind a broken link receives nothing.
+    ["service/circuit-breaker/sabotage-late-answer-counts", /call of c2 times out[^]*call of c1 succeeds/],
+    ["service/saga/sabotage-refusal-forgotten", /card for order2\.[^]*card for order1\./],
+    ["replication/failover/sabotage-deaf-joiner-stays", /The state from s1 has no effect on s2/],
   ])("tells what really happens in %s", (target, sentence) => {
     expect(textOf(shipped(target))).toMatch(sentence)
   })
