@@ -4,7 +4,7 @@
  * @module
  */
 import { type Expected, isFuzzed } from "../suite-definition/expected.ts"
-import { CORE_PROTOCOLS } from "./core-protocols.ts"
+import { CORE_PROTOCOLS, type Share } from "./core-protocols.ts"
 import { measuredCounts } from "./measured-counts.ts"
 
 /** A configuration of a shipped suite. */
@@ -16,8 +16,18 @@ interface NamedRow {
 
 const MAX_GENERATED = 100_000
 
-/** The suites that `--core` checks. */
+/** The suites of the core protocols. */
 export const CORE_SUITES: ReadonlyArray<string> = Object.keys(CORE_PROTOCOLS)
+
+/** The further suites that `--core` and `--size` check with that of a core protocol. */
+export const companionsOf = (suite: string): ReadonlyArray<string> =>
+  CORE_SUITES.includes(suite) ? Object.keys(CORE_PROTOCOLS[suite].companions ?? {}) : []
+
+const SHARES: ReadonlyMap<string, Share> = new Map(
+  Object.entries(CORE_PROTOCOLS).flatMap(([suite, { companions, share }]) =>
+    Object.entries({ [suite]: share, ...companions })
+  ),
+)
 
 /** Whether a configuration is searched, and generates at most this many states. */
 export const isSmall = ({ configuration, expected, suite }: NamedRow, maxGenerated = MAX_GENERATED): boolean => {
@@ -27,7 +37,8 @@ export const isSmall = ({ configuration, expected, suite }: NamedRow, maxGenerat
 
 /** Whether `--core` checks a configuration. */
 export const isCore = (row: NamedRow): boolean => {
-  if (!CORE_SUITES.includes(row.suite)) return false
-  const { maxGenerated, minus = [], plus } = CORE_PROTOCOLS[row.suite].share
+  const share = SHARES.get(row.suite)
+  if (share === undefined) return false
+  const { maxGenerated, minus = [], plus } = share
   return plus.includes(row.configuration) || (isSmall(row, maxGenerated) && !minus.includes(row.configuration))
 }

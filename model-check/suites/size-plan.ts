@@ -66,7 +66,7 @@ const asPreliminary = (row: Configuration): PreliminaryCheck =>
     ? { ...row, expected: withoutCounts(row.expected), maxStates: stateLimit(row.expected.distinct) }
     : { ...row, model: (constants) => forWalks(row.model(constants)) }
 
-/** The configurations of a suite that run first. Searches precede walks, since their counterexamples are shorter. */
+/** The configurations of a suite that run first. */
 const smallRows = ({ configurations, name: suite }: Suite): ReadonlyArray<PreliminaryCheck> =>
   configurations
     .filter(({ expected, long, name: configuration }) => {
@@ -76,7 +76,18 @@ const smallRows = ({ configurations, name: suite }: Suite): ReadonlyArray<Prelim
       return isChosen && expected.verdict === "holds" && long !== true
     })
     .map(asPreliminary)
-    .toSorted((one, other) => (one.maxStates ?? Number.MAX_VALUE) - (other.maxStates ?? Number.MAX_VALUE))
+
+/** The name of a companion's configuration among the checks of a core protocol. */
+export const companionRowName = (suite: string, row: string): string => `${suite.split("/").at(-1)}-${row}`
+
+/** The small configurations of a suite and its companions. Searches precede walks, whose counterexamples are longer. */
+const firstRows = (suite: Suite, companions: ReadonlyArray<Suite>): ReadonlyArray<PreliminaryCheck> =>
+  [
+    ...smallRows(suite),
+    ...companions.flatMap((one) =>
+      smallRows(one).map((row) => ({ ...row, name: companionRowName(one.name, row.name) }))
+    ),
+  ].toSorted((one, other) => (one.maxStates ?? Number.MAX_VALUE) - (other.maxStates ?? Number.MAX_VALUE))
 
 /** Declares the servers after the leaders symmetric, if the number of leaders is given. */
 const withSymmetry = (row: SizedConfiguration, leaders: number | undefined): SizedConfiguration => {
@@ -90,8 +101,15 @@ const withSymmetry = (row: SizedConfiguration, leaders: number | undefined): Siz
  *
  * @param hasSettings - whether `--set` is given. Other constants may break the assumptions of the small configurations,
  *   the lemmas and the symmetry of followers, so these are then left out.
+ * @param companions - the suites that `companionsOf` names.
  */
-export const sizePlan = (suite: Suite, sizing: Sizing, size: number, hasSettings = false): SizePlan => {
+export const sizePlan = (
+  suite: Suite,
+  sizing: Sizing,
+  size: number,
+  hasSettings = false,
+  companions: ReadonlyArray<Suite> = [],
+): SizePlan => {
   const { rounds, leaders = {}, fitted = (model) => model }: Additions = ADDITIONS[suite.name] ?? {}
   const sized = configurationsAt(suite, sizing, size)
     .map((row) => hasSettings ? row : withSymmetry(row, leaders[row.name]))
@@ -111,7 +129,9 @@ export const sizePlan = (suite: Suite, sizing: Sizing, size: number, hasSettings
       expected: { verdict: "holds", fuzz: { walks: count, depth: ROUND_STEPS_PER_NODE * size, scheduler: "rounds" } },
     })
   return {
-    preliminary: hasSettings ? [] : [...smallRows(suite), ...rounds === undefined ? [] : [inRounds(rounds)]],
+    preliminary: hasSettings
+      ? []
+      : [...firstRows(suite, companions), ...rounds === undefined ? [] : [inRounds(rounds)]],
     configurations: sized.map((one) => one === plain ? walks : one),
   }
 }

@@ -10,7 +10,7 @@ import { type SummaryOutcome, summaryText } from "../../model-check/report/repor
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
-import { CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
+import { companionsOf, CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { measuredCounts } from "../../model-check/suites/measured-counts.ts"
 import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
@@ -43,7 +43,8 @@ describe("the README", () => {
 })
 
 describe("--core", () => {
-  const selected = Effect.runSync(plan(suites, CORE_SUITES, {}, false)).planned.filter(isCore)
+  const selected = Effect.runSync(plan(suites, CORE_SUITES.flatMap((name) => [name, ...companionsOf(name)]), {}, false))
+    .planned.filter(isCore)
 
   it.each(CORE_SUITES)("fuzzes %s, and searches each listed property where it could fail", (name) => {
     const { properties } = CORE_PROTOCOLS[name]

@@ -5,12 +5,12 @@
 import { Effect } from "effect"
 import { describe, expect, it, vi } from "vitest"
 import { check } from "../../model-check/check/check.ts"
-import { suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
+import { companionSuites, suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
-import { cheapestFirst, type PreliminaryCheck, sizePlan } from "../../model-check/suites/size-plan.ts"
+import { cheapestFirst, companionRowName, type PreliminaryCheck, sizePlan } from "../../model-check/suites/size-plan.ts"
 import { all } from "../support/replay.ts"
 import { long } from "../support/slow.ts"
 import { hasCounterexample, likeliestFirst, reports } from "./detection.ts"
@@ -45,7 +45,18 @@ const bugsOf = ({ configurations, name: suite, page }: Suite): ReadonlyArray<Nam
   ...FURTHER_BUGS[suite] ?? [],
 ]
 
-const subjects = suites.map((suite) => ({ suite, bugs: bugsOf(suite) }))
+const subjects = await Promise.all(suites.map(async (suite) => ({
+  suite,
+  bugs: bugsOf(suite),
+  companions: await Effect.runPromise(companionSuites(suite.name)),
+})))
+
+/** The names of the configurations of a suite that pass in `--core`. */
+const passingInCore = ({ configurations, name: suite }: Suite): ReadonlyArray<string> =>
+  configurations
+    .filter(({ expected, long: isLong }) => expected.verdict === "holds" && isLong !== true)
+    .filter(({ expected, name }) => isCore({ suite, configuration: name, expected }))
+    .map(({ name }) => name)
 
 it("can plant every bug of the rules", () => {
   const unreadable = subjects.flatMap(({ bugs, suite }) =>
@@ -55,12 +66,12 @@ it("can plant every bug of the rules", () => {
     .toEqual(Object.keys(NOT_IN_RULES))
 })
 
-describe.each(subjects)("$suite.name", ({ bugs, suite }) => {
-  const core = suite.configurations
-    .filter(({ expected, long: isLong }) => expected.verdict === "holds" && isLong !== true)
-    .filter(({ expected, name }) => isCore({ suite: suite.name, configuration: name, expected }))
-    .map(({ name }) => name)
-  const plan = sizePlan(suite, suite.size!, 5)
+describe.each(subjects)("$suite.name", ({ bugs, companions, suite }) => {
+  const core = [
+    ...passingInCore(suite),
+    ...companions.flatMap((one) => passingInCore(one).map((name) => companionRowName(one.name, name))),
+  ]
+  const plan = sizePlan(suite, suite.size!, 5, false, companions)
   const shared = plan.preliminary.filter(({ name }) => core.includes(name))
   const onlySized = cheapestFirst(plan).filter((row) => !shared.includes(row))
 

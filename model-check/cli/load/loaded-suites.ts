@@ -7,6 +7,7 @@ import { Effect } from "effect"
 import { readdirSync } from "node:fs"
 import { isSuite, type Suite } from "../../suite-definition/suite.ts"
 import { withoutAudits } from "../../suites/audit-exemption.ts"
+import { companionsOf } from "../../suites/core-selection.ts"
 import { isPathLike } from "./argument.ts"
 import { fallbackFor } from "./suite-names.ts"
 
@@ -45,4 +46,10 @@ export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<Readonl
     const missing = named.flatMap((target) => fallbackFor(suites, target) ?? []).filter((name) => !named.includes(name))
     return missing.length === 0 ? Effect.succeed(suites) : suitesFor([...named, ...missing])
   }))
+}
+
+/** Loads the companions of a core protocol's suite. Any other suite has none. */
+export const companionSuites = (suite: string): Effect.Effect<ReadonlyArray<Suite>> => {
+  const names = companionsOf(suite)
+  return names.length === 0 ? Effect.succeed([]) : suitesFor(names)
 }

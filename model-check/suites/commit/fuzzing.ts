@@ -17,7 +17,7 @@ export const allDecided = ({ decision, vote }: AnyState): boolean =>
 export const recoveringTo = (goal: Stabilization["goal"]) => ({
   network: unordered({ loss: 10, duplication: 5 }),
   faults: { crashRecovery: 5 },
-  timers: (model: AnyModel) => stabilizing(model, { goal, inputs: ["vote"], within: 400 }),
+  timers: (model: AnyModel) => stabilizing(model, { goal, inputs: ["vote", "applied"], within: 400 }),
 })
 
 /** No fault occurs and no timer fires until all have voted. Otherwise almost every walk of a large system aborts. */

@@ -77,7 +77,8 @@ const clientCrashes = (constants: Constants): Scenario => ({
 })
 
 /** One lost message, and up to two processes that crash and recover once each. */
-const failing = modelWith({ network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, each: 1 } } }, safety)
+const lossAndCrashes: Scenario = { network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, each: 1 } } }
+const failing = modelWith(lossAndCrashes, safety)
 
 /** FIFO channels with one duplicated message. */
 const duplicating = fifo({ duplication: 1 })
@@ -168,6 +169,10 @@ export const optimisticLockSuite: Suite = suite({
     fuzzed("loses-and-crashes-5", "Five clients; lost messages, crashes and recoveries", {
       constants: { updates: [1, 2, 4, 8, 16], maxAttempts: 3 }, model: failing, fuzz: { walks: 60, depth: 80 },
       covers: ["retry + loss + crashRecovery"],
+    }),
+    fuzzed("value-compared-5", "Five clients, and values are compared; lost messages, crashes and recoveries", {
+      constants: { updates: [1, -1, 2, -2, 1], maxAttempts: 3 }, fuzz: { walks: 30, depth: 80 },
+      model: modelWith({ ...lossAndCrashes, compares: "value" }, safety),
     }),
     violated("starves", "One client conflicts repeatedly", {
       constants: { ...twice, updates: [1, 1] }, model: competing(true), violates: "updated", steps: 19,

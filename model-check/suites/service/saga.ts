@@ -105,6 +105,15 @@ const waitsOnFifo: Scenario = {
     ),
 }
 
+/** The variants of steps that the other fuzzed configuration lacks, under the same faults. */
+const allVariants: Scenario = {
+  ...waitsOnFifo,
+  hasPivot: true,
+  throws: true,
+  network: fifo({ loss: 2, duplication: 2 }),
+  faults: { crashRecovery: 2 },
+}
+
 /** The suite `service/saga`. */
 export const sagaSuite: Suite = suite({
   name: "service/saga",
@@ -173,6 +182,10 @@ export const sagaSuite: Suite = suite({
         ends,
       ),
       covers: ["compensation + deadline + loss + duplication + crashRecovery"],
+    }),
+    fuzzed("pivot-all-faults-5", "All faults on ordered channels, with a pivot, and steps that wait or throw", {
+      constants: { ...refused, orders: 2 }, fuzz: { walks: 60, depth: 150, scheduler: "profiles" },
+      model: modelWith(allVariants, safety, ends),
     }),
     holds("step-throws", "The second step throws", {
       constants: rejectedEarly, model: modelWith({ throws: true }, safety, ends),

@@ -10,10 +10,12 @@ import { acknowledgedOutcome, transactionFinishes } from "../../../../spec/commi
 import { payloadIntegrity, transactionReturns } from "../../../../spec/commit/two-phase-commit/payload.ts"
 import { twoPhaseCommitWithPayload } from "../../../../src/commit/index.ts"
 import { andThen, ignore, sampled } from "../../../../src/index.ts"
+import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { configurationRows } from "../../configuration-rows.ts"
-import { type DescribedRow, holds } from "../../rows.ts"
+import { type DescribedRow, fuzzed, holds } from "../../rows.ts"
 import { next, send, tryingOnce } from "../../sabotage.ts"
-import { type Constants, one, two } from "../transaction.ts"
+import { recoveringTo, RECOVERY_WALKS } from "../fuzzing.ts"
+import { type Constants, one, three, two } from "../transaction.ts"
 import { allRecover, retrying, type Scenario } from "./payload.ts"
 
 const systemOf = ({ participants }: Constants, { faults, maxDecisionRequests, network }: Scenario) =>
@@ -31,6 +33,12 @@ const liveness = { terminates, transactionReturns, transactionFinishes }
 
 const { broken, modelWith } = configurationRows(systemOf, [acknowledgedOutcome, liveness], allRecover)
 
+/** The coordinator has finished the transaction, unless none has started. */
+const isFinished = ({ state: { coordinator } }: AnyState): boolean =>
+  coordinator.finished === true || coordinator.work === null
+
+const recovering: Scenario = { ...recoveringTo(isFinished), maxDecisionRequests: "unbounded" }
+
 /** The rows of `twoPhaseCommitWithPayload` with `acknowledgements`. */
 // dprint-ignore
 export const acknowledgementRows: ReadonlyArray<DescribedRow<Constants>> = [
@@ -39,6 +47,9 @@ export const acknowledgementRows: ReadonlyArray<DescribedRow<Constants>> = [
   }),
   holds("acknowledged-ends-1", "With acknowledgements: one crash, and unbounded message loss", {
     constants: one, model: modelWith(retrying, ...safety, liveness),
+  }),
+  fuzzed("acknowledged-stabilizes-3", "With acknowledgements: crashes, loss and duplication, until the faults end", {
+    constants: three, model: modelWith(recovering, ...safety), fuzz: { ...RECOVERY_WALKS, walks: 100 },
   }),
   broken("sabotage-acknowledged-early", "A participant acknowledges a commit before it has applied it", {
     constants: one, violates: "finishedIsApplied", steps: 6, target: "p",

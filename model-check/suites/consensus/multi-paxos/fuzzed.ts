@@ -8,7 +8,8 @@ import { withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
 import { voteLemmas } from "../../../../spec/consensus/vote-lemmas.ts"
 import { stabilizing } from "../../../../spec/stabilization.ts"
 import { ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/step-rules.ts"
-import { type LogMessage, majority, multiPaxos } from "../../../../src/consensus/index.ts"
+import { flexible, type LogMessage, majority, multiPaxos } from "../../../../src/consensus/index.ts"
+import { hasQuorum } from "../../../../src/consensus/quorum-system.ts"
 import { type AnyModel, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
@@ -23,7 +24,7 @@ import { type SeededChange, withBug } from "../../sabotage.ts"
 import { always, consistentRetries, type constants, definitionOf, deployed } from "./service.ts"
 
 type Options =
-  & Partial<Pick<Parameters<typeof multiPaxos>[0], "batchBytes">>
+  & Partial<Pick<Parameters<typeof multiPaxos>[0], "batchBytes" | "quorums">>
   & { readonly object?: SequentialObject<any, any, any>; readonly operations?: Array<any>; readonly lostDisks?: number }
 
 /** A message carries at most `batchBytes` of votes, or a single vote. A real transport would drop a larger one. */
@@ -55,7 +56,7 @@ const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange)
     processes: withBug(processes, bug),
     ghosts: { ...ghosts!, conduct: ruleViolations(definition.quorums.members, rules) },
   })
-  const servers = definition.quorums.members
+  const { members: servers, phase1, phase2 } = definition.quorums
   const live = (s: AnyState, cutOff: ReadonlyArray<string>) =>
     servers.filter((name) => s.status[name] !== "stopped" && !cutOff.includes(name))
   const safety = {
@@ -81,7 +82,8 @@ const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange)
     duration: ({ process, timer }) => timer === "election" ? 25 + 2 * servers.indexOf(process) : 20,
     // With plain heartbeats, a candidate that cannot receive preempts the others forever.
     tolerates: (s, { blocks, of }) =>
-      (given.acknowledgedHeartbeats || blocks === "both") && 2 * live(s, of).length > servers.length,
+      (given.acknowledgedHeartbeats || blocks === "both") &&
+      [phase1, phase2].every((quorums) => hasQuorum(quorums, live(s, of))),
     goal: (s, cutOff) => clients.every((name) => !s.state[name].waiting) && convergedBallot(s, live(s, cutOff)),
   })
 }
@@ -93,6 +95,12 @@ const modelOf = (options: Options, bug?: SeededChange) =>
 /** The witnesses are left to `all-faults-5`, since shrinking them would take longer than the walks in rounds. */
 const inRounds = (bug?: SeededChange) => (given: ConstantsOf<typeof constants>): AnyModel =>
   forWalks(modelOf({ batchBytes: 1 }, bug)(overriding(given, { network: "dropped" })))
+
+/** All servers but one must promise, and two votes choose. Operations may throw, and a batch holds a few votes. */
+const withFlexibleQuorums = (bug?: SeededChange) => (given: ConstantsOf<typeof constants>): AnyModel => {
+  const quorums = flexible(names("s", given.servers), { phase1: given.servers - 1, phase2: 2 })
+  return forWalks(modelOf({ quorums, batchBytes: 250, object: account, operations: [1, -1] }, bug)(given))
+}
 
 /** Any server may lead, and no walk is long enough to use up its candidacies. */
 const allFaults = {
@@ -123,6 +131,9 @@ export const fuzzedServices = (bug?: SeededChange) => [
   fuzzed("rounds-5", "Bare majorities of five servers take turns, under every kind of fault", {
     constants: allFaults, model: inRounds(bug), fuzz: { walks: 60, depth: 200, scheduler: "rounds", seed: 1 },
   }),
+  fuzzed("flexible-5", "Four of five servers must promise, and two votes choose; every kind of fault", {
+    constants: { ...allFaults, clients: 2 }, model: withFlexibleQuorums(bug), fuzz: { ...effort, walks: 15 },
+  }),
   fuzzed("all-faults-3", "Three servers restart, with loss and duplication", {
     constants: { ...allFaults, servers: 3, stops: 0 }, fuzz: effort, covers: ["leaderChange + crashRecovery"],
     model: modelOf({ batchBytes: 250, object: account, operations: [1, -1] }, bug),
@@ -140,6 +151,7 @@ export const fuzzedServices = (bug?: SeededChange) => [
     covers: [
       "leaderChange + clientRestart + crashRecovery + replacement",
       "crashStop + loss + duplication + replacement",
+      "leaderChange + clientRestart + crashRecovery + crashStop + loss + duplication",
     ],
   }),
 ]
