@@ -148,6 +148,9 @@ export const multiPaxosSuite: Suite = suite({
     holds("five-servers-elect", "A candidate collects the promises of five servers, which may be duplicated", {
       constants: { ...base, servers: 5, requests: 0 }, model: serve(majority, lemmas),
     }),
+    holds("five-servers-vote", "A leader collects the votes of five servers, which may be duplicated", {
+      constants: { ...base, servers: 5 }, model: unannounced(agreed),
+    }),
     holds("five-servers-leader-change", "Two of five servers lead in turn", {
       constants: { ...base, servers: 5, leaders: 2 }, model: unannounced(agreed), long: true,
     }),
