@@ -99,7 +99,11 @@ const inRounds = (bug?: SeededChange) => (given: ConstantsOf<typeof constants>):
 /** All servers but one must promise, and two votes choose. Operations may throw, and a batch holds a few votes. */
 const withFlexibleQuorums = (bug?: SeededChange) => (given: ConstantsOf<typeof constants>): AnyModel => {
   const quorums = flexible(names("s", given.servers), { phase1: given.servers - 1, phase2: 2 })
-  return forWalks(modelOf({ quorums, batchBytes: 250, object: account, operations: [1, -1] }, bug)(overriding(given, { network: "dropped" })))
+  return forWalks(
+    modelOf({ quorums, batchBytes: 250, object: account, operations: [1, -1] }, bug)(
+      overriding(given, { network: "dropped" }),
+    ),
+  )
 }
 
 /** Any server may lead, and no walk is long enough to use up its candidacies. */
