@@ -37,6 +37,7 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
     "balance/least-connections",
     "tutorials/round-robin",
   ],
+  "Circuit breaker": ["service/circuit-breaker"],
   Saga: ["service/saga"],
   "Transactional outbox": ["service/transactional-outbox"],
 }

@@ -6,6 +6,7 @@
  * @module
  */
 import { balancers } from "../model-check/conformance/subjects/balancers.ts"
+import { breakers } from "../model-check/conformance/subjects/breakers.ts"
 import { commits } from "../model-check/conformance/subjects/commits.ts"
 import { consensus } from "../model-check/conformance/subjects/consensus.ts"
 import { handlerDesigns, lockDesigns, optimisticLockDesigns } from "../model-check/conformance/subjects/designs.ts"
@@ -23,6 +24,7 @@ const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families
   ["optimistic lock", 5, [...optimisticLocks, ...optimisticLockDesigns]],
   ["idempotency", 5, [...handlers, ...handlerDesigns]],
   ["balancer", 5, balancers],
+  ["breaker", 5, breakers],
   ["saga", 5, sagas],
   ["outbox", 5, outboxes],
   ["atomic commit", 5, commits],

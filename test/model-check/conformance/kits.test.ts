@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import {
   assertLock,
   checkBalancer,
+  checkBreaker,
   checkIdempotency,
   checkLock,
   checkOptimisticLock,
@@ -154,6 +155,8 @@ describe("a mistake in the test", () => {
   const counter = (value: unknown) =>
     checkOptimisticLock({ store, client: () => ({ read: () => value as 0, update() {} }) })
 
+  const breaker = (fields: object) => checkBreaker({ coolDown: 1_000, breaker: (service) => service, ...fields })
+
   it.each<[string, () => Promise<unknown>]>([
     ["unknown key ttl in the subject of checkLock", () => checkLock({ ...lock, ttl: 1 } as never)],
     ["client in the subject of checkLock is missing", () => checkLock({ store } as never)],
@@ -175,6 +178,11 @@ describe("a mistake in the test", () => {
     ["is 'fastest'; expected one of", () => checkBalancer({ policy: "fastest", create() {} } as never)],
     ["without the method pick", () => checkBalancer({ policy: "random", create: () => ({}) as never })],
     ["the name of a backend", () => checkBalancer({ policy: "random", create: ([a]) => ({ pick: () => a as never }) })],
+    ["coolDown in the subject of checkBreaker is missing", () => breaker({ coolDown: undefined })],
+    ["probes in the subject of checkBreaker is 0; it must be at least 1", () => breaker({ probes: 0 })],
+    ["probes in the subject of checkBreaker is 1.5", () => breaker({ probes: 1.5 })],
+    ["contradicts rests: false", () => breaker({ rests: false, ignoresOldCalls: true })],
+    ["a function that makes one call through it", () => breaker({ breaker: () => ({ fire() {} }) })],
   ])("is an error: %s", async (message, check) => {
     const result = check()
     await expect(result).rejects.toThrow(message)

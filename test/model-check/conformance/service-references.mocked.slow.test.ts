@@ -1,6 +1,7 @@
 /**
- * The reference saga, outbox and balancers pass their kits, and the seeded bugs of their suites fail them. The saga's
- * `waiting-blocks-channel` is left out: it needs ordered channels and a step that waits, which the kit does not have.
+ * The reference saga, outbox, circuit breaker and balancers pass their kits, and the seeded bugs of their suites fail
+ * them. The saga's `waiting-blocks-channel` is left out: it needs ordered channels and a step that waits, which the kit
+ * does not have. So are the breaker's bugs about payloads, and about callers that restart or get a response twice.
  *
  * @module
  */
@@ -9,7 +10,7 @@ import type { BalancerSubject } from "../../../model-check/conformance/index.ts"
 import { all } from "../../support/replay.ts"
 import * as references from "./references.ts"
 import { balancerOf, bugOf, unchanged } from "./seeded-references.ts"
-import { outbox, saga } from "./service-references.ts"
+import { breaker, outbox, saga } from "./service-references.ts"
 
 vi.mock("../../../model-check/suites/sabotage.ts", { spy: true })
 vi.mock("../../../spec/balance/load-balancing.ts", { spy: true })
@@ -51,6 +52,22 @@ describe("service/transactional-outbox", () => {
     ["mark-apart", "once"],
   ])("with the bug %s violates %s", async (bug, property) => {
     expect((await outbox(bugOf("service/transactional-outbox", bug))).property).toBe(property)
+  })
+})
+
+describe("service/circuit-breaker", () => {
+  it("passes its kit", async () => {
+    expect((await breaker(unchanged, { effort })).report).toMatch(/^checkBreaker passed/)
+  })
+
+  it.each([
+    ["passes-while-open", "opens"],
+    // This bug does not record the further probes, so their callers get no response, which shows first.
+    ["many-probes", "progress"],
+    ["late-answer-counts", "limitsProbes"],
+    ["no-second-rest", "recovers"],
+  ])("with the bug %s violates %s", async (bug, property) => {
+    expect((await breaker(bugOf("service/circuit-breaker", bug))).property).toBe(property)
   })
 })
 

@@ -1,12 +1,25 @@
 /**
- * The reference saga and outbox as subjects of their kits.
+ * The reference saga, outbox and circuit breaker as subjects of their kits.
  *
  * @module
  */
-import { checkOutbox, checkSaga, hostProcess, type KitOptions } from "../../../model-check/conformance/index.ts"
+import {
+  checkBreaker,
+  checkOutbox,
+  checkSaga,
+  hostProcess,
+  type KitOptions,
+} from "../../../model-check/conformance/index.ts"
 import { keyValueStore } from "../../../model-check/oracle/index.ts"
-import { range, react } from "../../../src/index.ts"
-import { keyedService, outboxService, sagaOrchestrator, sagaParticipant } from "../../../src/service/index.ts"
+import { names, range, react } from "../../../src/index.ts"
+import {
+  type CallMessage,
+  circuitBreaker,
+  keyedService,
+  outboxService,
+  sagaOrchestrator,
+  sagaParticipant,
+} from "../../../src/service/index.ts"
 import type { Seed } from "./references.ts"
 import { Log } from "./subjects/sagas.ts"
 
@@ -122,6 +135,43 @@ export const outbox = (seed: Seed, options?: KitOptions) => {
       effect = apply
       const { receive } = hostProcess(consumer, { name: "consumer", disk })
       return (request, key) => receive("service", { _tag: "KeyedRequest", key, request })
+    },
+  }, options)
+}
+
+/** A caller has one outstanding call, so each of the kit's calls takes the name of an idle one, if there is any. */
+export const breaker = (seed: Seed, options?: KitOptions) => {
+  const callers = names("c", 10)
+  const process = seed(
+    "breaker",
+    circuitBreaker({ callers, service: "service", failures: 2, coolDown: 10, timeout: 30 }),
+  )
+  return checkBreaker({
+    coolDown: 1_000,
+    abandonsCalls: true,
+    ignoresOldCalls: true,
+    breaker: (service) => {
+      const waiting = new Map<string, () => void>()
+      const end = (caller: string): void => {
+        waiting.get(caller)?.()
+        waiting.delete(caller)
+      }
+      const host = hostProcess(process, {
+        name: "breaker",
+        tick: 100,
+        send: (to, { caller, id }: CallMessage) =>
+          to !== "service" ? end(to) : service().then(
+            () => ({ _tag: "Answer", caller, id, result: null }),
+            () => ({ _tag: "Failed", caller, id }),
+          ),
+      })
+      let id = 0
+      return () =>
+        new Promise<void>((resolve) => {
+          const caller = callers.find((name) => !waiting.has(name)) ?? callers[0]
+          waiting.set(caller, resolve)
+          if (host.receive(caller, { _tag: "Call", caller, id: ++id, request: null }).length > 0) end(caller)
+        })
     },
   }, options)
 }

@@ -2,11 +2,12 @@ import { existsSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { all } from "../../support/replay.ts"
 import { balancers } from "./subjects/balancers.ts"
+import { breakers } from "./subjects/breakers.ts"
 import { handlers } from "./subjects/handlers.ts"
 import { locks } from "./subjects/locks.ts"
 import { optimisticLocks } from "./subjects/optimistic-locks.ts"
 
-describe.each([...locks, ...optimisticLocks, ...handlers, ...balancers])("$name", ({ bugs, check }) => {
+describe.each([...locks, ...optimisticLocks, ...handlers, ...balancers, ...breakers])("$name", ({ bugs, check }) => {
   it("passes", async () => {
     expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ (passed|holds)/)
   })
