@@ -1,12 +1,14 @@
 /**
- * Drizzle and Kysely on the client that `postgresParticipant` lends to a vote.
+ * Drizzle, Knex and Kysely on the client that `postgresParticipant` lends to a vote.
  *
  * @module
  */
 import { drizzle } from "drizzle-orm/node-postgres"
 import { integer, pgTable } from "drizzle-orm/pg-core"
 import { Effect, Schema } from "effect"
+import knex from "knex"
 import { Kysely, PostgresDialect } from "kysely"
+import { readFileSync } from "node:fs"
 import { Pool, type PoolClient } from "pg"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { twoPhaseCommitWithPayload } from "../../../src/commit/index.ts"
@@ -44,10 +46,22 @@ const kysely = (client: PoolClient) =>
     dialect: new PostgresDialect({ pool: { connect: async () => client, end: async () => {}, options: {} } }),
   })
 
+const insertWithKnex = (client: PoolClient, n: number) =>
+  knex({ client: "pg" })("entries").insert({ n }).connection(client)
+
+it("uses the snippets of the runtime's guide, which are thereby compiled and run", () => {
+  const [guide, source] = ["../../../docs/runtime.md", import.meta.url]
+    .map((file) => readFileSync(new URL(file, import.meta.url), "utf8"))
+  const snippets = guide.match(/(?<=`)(?:pool: |\.connection)[^`]*/g) ?? []
+  expect(snippets).toHaveLength(2)
+  for (const snippet of snippets) expect(source).toContain(snippet)
+})
+
 const EVEN = [0, 2, 4, 6, 8]
 
 it.each<[string, ReadonlyArray<number>, (client: PoolClient, n: number) => PromiseLike<unknown>]>([
   ["Drizzle", EVEN, (client, n) => drizzle(client).insert(entries).values({ n })],
+  ["Knex", EVEN, insertWithKnex],
   ["Kysely", EVEN, (client, n) => kysely(client).insertInto("entries").values({ n }).execute()],
   [
     "a transaction of Drizzle",

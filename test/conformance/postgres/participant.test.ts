@@ -200,6 +200,7 @@ describe("the client of a vote", () => {
     "savepoint a; insert into entries values (2); rollback to a; rollback work to savepoint a; release a",
     "declare rows cursor for table entries; fetch rows",
     `select '; commit', $a$; commit $a$ as "; commit", 1 as commit /* /* */ ; commit */ -- ; commit`,
+    "select E'a' -- continued\n'it\\'s over; end of story'",
   ])("runs %s", async (text) => {
     const prepare = (client: PoolClient, n: number) => client.query(text).then(() => insert(client, n))
     expect([await outcomeOf({ prepare }), await entries()]).toEqual(["committed", [1]])
@@ -210,6 +211,20 @@ describe("the client of a vote", () => {
     const prepare = (client: PoolClient, n: number) =>
       insert(Object.assign(client, { query: query.mockImplementation(client.query.bind(client)) }), n)
     expect([await outcomeOf({ prepare }), query.mock.calls.length]).toEqual(["committed", 1])
+  })
+
+  it("may be a wrapper that has only the declared interface", async () => {
+    const wrapped = (client: PoolClient) => ({
+      query: (text: string) => client.query(text).then(({ command, rows }) => ({ command, rows })),
+      on: client.on.bind(client),
+      release: client.release,
+    })
+    const pool = () => {
+      const real = poolOf()
+      return { connect: () => real.connect().then(wrapped), on: real.on.bind(real), end: () => real.end() } as never
+    }
+    const prepare = (client: PoolClient) => client.query("insert into entries values (1)").then(() => true)
+    expect([await outcomeOf({ pool, prepare }), await entries()]).toEqual(["committed", [1]])
   })
 
   it("warns if prepare returns nothing", async () => {

@@ -14,6 +14,7 @@ const ENDING = [
 const HARMLESS = [
   "",
   "begin",
+  "select E'a'\n'it\\'s over; end of story'",
   "rollback to a",
   `ROLLBACK TRANSACTION/**/TO"a"`,
   "prepare transaction as select 1",
@@ -28,6 +29,9 @@ const quotations: ReadonlyArray<(content: string) => string> = [
   (content) => `'${content.replaceAll("'", "''")}'`,
   (content) => `E'${content.replace(/['\\]/g, "\\$&")}'`,
   (content) => `e'${content.replace(/['\\]/g, "$&$&")}'`,
+  ...["\n", " -- it's\r\n\t-- a comment\n "].map((gap) => (content: string) =>
+    `E'a'${gap}'${content.replace(/['\\]/g, "\\$&")}'`
+  ),
   (content) => `"${content.replaceAll(`"`, `""`)}"`,
   (content) => `$a$${content}$a$`,
   (content) => `--${content.replaceAll("\n", "")}\n`,
