@@ -81,9 +81,16 @@ export class Transport extends Context.Service<Transport, {
   readonly send: (from: string, to: string, text: string) => Effect.Effect<void>
   /**
    * Asks another process a question, and waits briefly for its answer. A process that starts asks its peers whether they
-   * accept its log. Without this function, it finds out with its first message.
+   * accept its log. Without this function, it finds out with its first message, and its log is known only to the
+   * peers that receive its messages.
    */
-  readonly ask?: (from: string, to: string, question: string) => Effect.Effect<string | undefined>
+  readonly ask?: (
+    from: string,
+    to: string,
+    question: string,
+    /** @internal The result if the peer is reached, but has no answer. Only TCP can tell. */
+    fallback?: string,
+  ) => Effect.Effect<string | undefined>
   /** The size of the largest text that peers accept, in bytes. An input that would send a larger one is rejected. */
   readonly messageBytes?: number
   /**

@@ -10,6 +10,7 @@ import { andThen, ignore } from "../../system/process/process.ts"
 import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
+import { withWitness } from "../../system/process/witness.ts"
 import { Decision, TransactionOutcome, Vote } from "../decision.ts"
 import { participantEnding } from "../ending.ts"
 import { announcement } from "../message.ts"
@@ -233,9 +234,15 @@ export const threePhaseParticipant = (
     exhausted: (state) => state.recovering && isUndecided(state) && state.decisionRequests === maxDecisionRequests,
     observed: ["asked", "vote", "decision", "recovering"],
   })
+  // Without a yes in its log it aborts, and tells the sender, which is right only if the log is complete.
+  const witnessed = withWitness(rules, {
+    name: coordinator,
+    requests: ["PreCommit", "FallBack", "TakeOver", "DecisionRequest"],
+    hasMet: ({ vote }) => vote === "yes",
+  })
   // An added participant has not voted, so it would abort a committed transaction, and tell a peer that recovers.
   return withSafetyParameters(
-    withEnding(withSubjects(rules, byTag), participantEnding),
+    withEnding(withSubjects(witnessed, byTag), participantEnding),
     () => ({ participants: participants.join(", ") }),
   )
 }

@@ -13,6 +13,10 @@ export class EndedInstances {
     for (const [instance, outcome] of stored) this.add(instance, outcome)
   }
 
+  get isEmpty(): boolean {
+    return this.#byOutcome.size === 0
+  }
+
   add(instance: string, outcome: string): void {
     this.#byOutcome.set(outcome, (this.#byOutcome.get(outcome) ?? new Set<string>()).add(instance))
   }

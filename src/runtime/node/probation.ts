@@ -1,0 +1,72 @@
+/**
+ * Probation: a log that has never met its {@link Witness} may be an empty one in the wrong folder.
+ *
+ * A participant without a vote tells its peers to abort, which is right only if its log is complete. The peers may never
+ * have seen the right log, but the coordinator has if it has counted a vote. So their requests wait until the coordinator
+ * has accepted this log. To the protocol, they are delayed or lost.
+ *
+ * @module
+ */
+import { Deferred, Effect } from "effect"
+import type { AnyProcess, LocalState, Tagged, Witness } from "../../system/process/process.ts"
+import type { Transport } from "../ports.ts"
+import type { Stamp } from "../storage/incarnation.ts"
+import type { Tolerance } from "../storage/journal.ts"
+
+/** The witness that has yet to accept the log of a starting process, if there is one. */
+export const awaitedWitness = (
+  { witness }: AnyProcess,
+  peers: ReadonlyArray<string>,
+  known: ReadonlyMap<string, Stamp>,
+  { acceptsLoss, mayBeReplaced }: Tolerance,
+  { usesSockets }: Transport["Service"],
+): Witness | undefined => {
+  // Only TCP reports a consent, so the wait might never end on another transport.
+  if (witness === undefined || usesSockets !== true || acceptsLoss || mayBeReplaced) return undefined
+  return peers.includes(witness.name) && !known.has(witness.name) ? witness : undefined
+}
+
+/** The probation of a node's log. For most nodes, it has ended from the start. */
+export class Probation {
+  /** Absent once the probation has ended. */
+  #witness: Witness | undefined
+  readonly #ended = Deferred.makeUnsafe<void>()
+  /** Completes when the probation ends. */
+  readonly ended: Effect.Effect<void> = Deferred.await(this.#ended)
+
+  constructor(witness: Witness | undefined) {
+    this.#witness = witness
+    if (witness === undefined) this.#end()
+  }
+
+  get hasEnded(): boolean {
+    return this.#witness === undefined
+  }
+
+  /** Whether this peer has yet to accept the log. */
+  awaits(peer: string): boolean {
+    return this.#witness?.name === peer
+  }
+
+  /** Notes that a peer has no objection to the log. */
+  acceptedBy(peer: string): void {
+    if (this.awaits(peer)) this.#end()
+  }
+
+  /** Notes the stored state of an instance. A log of 0.3.0 has no stamps, so only its states show whom it has met. */
+  restored(state: LocalState): void {
+    if (this.#witness?.hasMet(state)) this.#end()
+  }
+
+  /** Whether a message must wait. The `state` of its instance is `undefined` if that has not begun. */
+  holds(from: string, { _tag }: Tagged, state: LocalState | undefined): boolean {
+    const witness = this.#witness
+    if (witness === undefined || from === witness.name || !witness.requests.includes(_tag)) return false
+    return state === undefined || !witness.hasMet(state)
+  }
+
+  #end(): void {
+    this.#witness = undefined
+    Deferred.doneUnsafe(this.#ended, Effect.void)
+  }
+}
