@@ -98,8 +98,7 @@ export const sagaOrchestratorRules = (settings: {
     if (phase === "done" || phase === "undone") {
       return next(state, reply({ saga, outcome: phase }), cancelTimer("retry"), final)
     }
-    // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- for noUncheckedIndexedAccess in a copy
-    const { name, service } = steps[at]!
+    const { name, service } = steps.at(at)!
     const message = { _tag: phase === "doing" ? "DoStep" : "UndoStep", saga, step: name } as const
     return next(state, send(service, message), setTimer("retry", retry), final)
   }
@@ -154,11 +153,8 @@ export interface ParticipantLog {
 /** The key of a saga's step in the log. */
 export const stepOf = (saga: string, { name }: Pick<SagaStep, "name">): string => `${saga}: ${name}`
 
-/** The participant's updated log, or the reason why the request must be tried again. */
-type StepResult = ParticipantLog | "waits" | "threw"
-
-/** The result of a step or a compensation that has thrown. `saga/guarded-step.ts` catches the exception. */
-export const THREW: unique symbol = Symbol("threw")
+/** The participant's updated log, unless the request must be tried again. */
+type StepResult = ParticipantLog | "waits"
 
 /** Executes a step, unless it was executed, rejected or compensated before. */
 export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepResult => {
@@ -166,11 +162,8 @@ export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepR
   if (log.steps[name] !== undefined) return log
   const data = step.does(log.kept, saga)
   if (data === defer) return "waits"
-  const hasFailed = data === undefined || data === THREW
-  if (hasFailed && step.isRetriable === true) return data === THREW ? "threw" : "waits"
-  return hasFailed
-    ? { ...log, steps: { ...log.steps, [name]: "undone" } }
-    : { kept: data, steps: { ...log.steps, [name]: "done" } }
+  if (data !== undefined) return { kept: data, steps: { ...log.steps, [name]: "done" } }
+  return step.isRetriable === true ? "waits" : { ...log, steps: { ...log.steps, [name]: "undone" } }
 }
 
 /**
@@ -186,8 +179,7 @@ export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): Ste
     throw new InvalidSaga({ reason: `${step.service} cannot undo ${step.name}; give the step a compensation (undoes)` })
   }
   const data = step.undoes(log.kept, saga)
-  if (data === defer) return "waits"
-  return data === THREW ? "threw" : { kept: data, steps }
+  return data === defer ? "waits" : { kept: data, steps }
 }
 
 /**
@@ -217,20 +209,7 @@ export const sagaParticipantRules = (settings: {
 }) => {
   const { dropsWaiting, initialData, self, steps } = settings
   const { next, process, send } = participant
-  const answering = (change: typeof doStep, otherwise: "StepRefused" | "StepUndone") =>
-  (
-    log: MachineState<typeof participant>,
-    { saga, step: name }: { readonly saga: string; readonly step: string },
-    { from }: { readonly from: string },
-  ) => {
-    const step = namedStep(self, steps, name)
-    const after = change(log, saga, step)
-    if (after === "waits") return dropsWaiting ? ignore : defer
-    // The orchestrator retries. Deferring would store each retry for as long as the error lasts.
-    if (after === "threw") return next(log)
-    const isDone = after.steps[stepOf(saga, step)] === "done"
-    return next(after, send(from, { _tag: isDone ? "StepDone" : otherwise, saga, step: name }))
-  }
+  const wait = dropsWaiting ? ignore : defer
   return process({
     initial: { kept: initialData, steps: {} },
     receive: {
@@ -239,13 +218,22 @@ export const sagaParticipantRules = (settings: {
        * done, and `StepRefused` otherwise, also if it throws. Defer the request if the step returns `defer`, or is
        * retriable and rejected. If a retriable step throws, do not respond.
        */
-      DoStep: answering(doStep, "StepRefused"),
+      DoStep: (log, { saga, step: name }, { from }) => {
+        const step = namedStep(self, steps, name)
+        const after = doStep(log, saga, step)
+        if (after === "waits") return wait
+        const isDone = after.steps[stepOf(saga, step)] === "done"
+        return next(after, send(from, { _tag: isDone ? "StepDone" : "StepRefused", saga, step: name }))
+      },
       /**
        * Compensate the step if it is done. Always log it as undone, so that a late `DoStep` has no effect, and respond
        * `StepUndone`. If the compensation returns `defer`, defer the request instead; if it throws, do nothing. With
        * `dropsWaiting`, drop any request instead of deferring it.
        */
-      UndoStep: answering(undoStep, "StepUndone"),
+      UndoStep: (log, { saga, step: name }, { from }) => {
+        const after = undoStep(log, saga, namedStep(self, steps, name))
+        return after === "waits" ? wait : next(after, send(from, { _tag: "StepUndone", saga, step: name }))
+      },
     },
     observed: ["kept", "steps"],
   })

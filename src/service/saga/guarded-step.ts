@@ -4,14 +4,21 @@
  * @module
  */
 import { recordAttempt, tryCallback } from "../../model/caught-error.ts"
-import { defer } from "../../system/process/process.ts"
+import { type AnyProcess, defer } from "../../system/process/process.ts"
 import { returnedJson } from "../returned-json.ts"
-import { THREW } from "../saga.ts"
+import type { ParticipantLog } from "../saga.ts"
 import type { SagaStep } from "./step.ts"
 
+/** Stands for the service's data after an exception, until the transaction is rolled back. */
+const THREW = Symbol("threw")
+
+/** Whether a guarded step has thrown, so that this log must be discarded. */
+export const hasThrown = (log: ParticipantLog): boolean => (log.kept as unknown) === THREW
+
 /**
- * Wraps a step, so that its functions return `THREW` if they throw, or return data that is not JSON. A check reports
- * these errors, and also a step that is always rejected.
+ * Wraps a step, so that it catches exceptions and data that is not JSON. Such an error rejects the step. If the step is
+ * retriable, or the error is in its compensation, the caller must test the resulting log with {@link hasThrown}. A check
+ * reports these errors, and also a step that is always rejected.
  */
 export const guardedStep = (step: SagaStep): SagaStep => {
   const { name, service } = step
@@ -21,7 +28,7 @@ export const guardedStep = (step: SagaStep): SagaStep => {
     const result = tryCallback(callback, () => {
       const returned = step.does(data, saga)
       return returned === defer || returned === undefined ? returned : returnedJson(callback, returned)
-    }, () => THREW)
+    }, () => isRetriable ? THREW : undefined)
     const hasFailed = result === undefined || result === THREW
     const isTriedAgain = result === defer || (hasFailed && isRetriable)
     if (!isTriedAgain) recordAttempt({ callback, hasSucceeded: !hasFailed })
@@ -35,4 +42,17 @@ export const guardedStep = (step: SagaStep): SagaStep => {
     }, () => THREW)
   }
   return { name, service, isRetriable, does, ...step.undoes !== undefined && { undoes } }
+}
+
+/**
+ * Makes a participant with guarded steps drop a request whose step has thrown. The orchestrator retries, so deferring
+ * the request would store each retry for as long as the error lasts.
+ */
+export const withRollback = <P extends AnyProcess>(participant: P): P => {
+  const rollingBack = (handler: AnyProcess["receive"][string]): typeof handler => (log, request, context) => {
+    const reaction = handler(log, request, context)
+    return reaction._tag === "Next" && hasThrown(reaction.state) ? { ...reaction, state: log, commands: [] } : reaction
+  }
+  const { DoStep, UndoStep } = participant.receive
+  return { ...participant, receive: { DoStep: rollingBack(DoStep), UndoStep: rollingBack(UndoStep) } }
 }
