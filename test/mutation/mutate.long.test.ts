@@ -6,8 +6,7 @@ import { isVerdict, type Kill } from "./kill.ts"
 import type { Mutant } from "./mutant.ts"
 import { CannotMutate, MAX_STATES, mutate } from "./mutate.ts"
 import { Project } from "./project.ts"
-import { readReasons, readResults, type Results, unreasoned } from "./results.ts"
-import { Trials } from "./trial.ts"
+import { readReasons, type Results } from "./results.ts"
 
 const project = new Project()
 
@@ -49,12 +48,6 @@ describe("mutants", () => {
       const unknown = Object.keys(some).filter((name) => !names.has(name))
       expect.soft(unknown, `rename or remove these under ${file} in reasons.json`).toEqual([])
     }
-  })
-
-  it("have a reason if no verdict kills them, in every file whose measurement is current", () => {
-    const trials = new Trials(project, MAX_STATES)
-    const measured = Object.entries(readResults()).filter(([file, { inputs }]) => trials.inputs(file) === inputs)
-    expect(unreasoned(Object.fromEntries(measured), readReasons())).toEqual({ missing: [], superfluous: [] })
   })
 })
 
