@@ -248,7 +248,7 @@ const wrapperOf = (sources: Sources, wrapper: ts.VariableDeclaration): ReadonlyA
 const withBorrowedCode = (role: Role, roles: ReadonlyArray<Role>): Role => {
   const helpers = new Map(role.helpers.map((helper) => [helper.code, helper]))
   const rules = role.rules.map((rule) => {
-    const [, event, protocol] = /^(\w+): (\w+)\.(?:\1|receive\["\1"\])$/.exec(rule.code) ?? []
+    const [, event, protocol] = /^(\w+): (\w+)\.(?:\1|receive\.\1)$/.exec(rule.code) ?? []
     const lender = protocol && roles.find(({ name }) => name === `${protocol}Server`)
     if (!lender) return rule
     for (const helper of lender.helpers) helpers.set(helper.code, helper)

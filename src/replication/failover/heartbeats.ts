@@ -68,7 +68,7 @@ export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers 
     /** Also act as on the timeout `beat`. */
     start: () => andThen(handlers.start(), beat),
     /** Also act as on the timeout `beat`. */
-    restart: (state, context) => andThen(handlers.restart(state, context), beat),
+    restart: (state) => andThen(handlers.restart(state), beat),
     receive: {
       /** If it is applied, also reset the primary's timer. On a slow link, the heartbeats queue behind the data. */
       Copy: (state, copy, context) =>
@@ -77,12 +77,12 @@ export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers 
        * Outside a newer view, discard the state and set `probation` to 0, instead of sending `Join`. Otherwise also
        * clear any `beatsUnanswered`, and monitor a suspected server again.
        */
-      NewView: (state, announcement, context) => {
+      NewView: (state, announcement) => {
         const { view } = announcement
         if (view.number > state.view.number && !view.members.includes(self)) {
           return watch({ ...withoutState(view), probation: 0 })
         }
-        const adopted = handlers.receive.NewView(answered(state), announcement, context)
+        const adopted = handlers.receive.NewView(answered(state), announcement)
         // A manager that repeats a view may have restarted, and lost its `Pong`.
         return adopted._tag === "Ignored" && state.beatsUnanswered !== undefined ? watch(answered(state)) : adopted
       },

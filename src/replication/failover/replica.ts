@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { andThen, type AnyProcess, ignore, type Next, type Reaction } from "../../system/process/process.ts"
-import { installState } from "../primary-backup/server.ts"
+import { andThen, ignore, type Next, type Reaction } from "../../system/process/process.ts"
+import { installState, type primaryBackupHandlers } from "../primary-backup/server.ts"
 import type { Handlers, ServerMachine, State } from "./state.ts"
 
 /** The handlers of a server, with the definition and the steps on which heartbeats and switchovers build. */
 export const replica = (definition: {
   readonly server: ServerMachine
-  readonly primaryBackup: AnyProcess
+  readonly primaryBackup: ReturnType<typeof primaryBackupHandlers>
   readonly self: string
   readonly others: ReadonlyArray<string>
   readonly manager: string
@@ -50,7 +50,7 @@ export const replica = (definition: {
      * Start with the initial object, a `count` of 0, and as the primary, a `copied` of 0 for each replica. Outside the
      * first view, *rejoin*. Then *monitor*.
      */
-    start: (): Next<State> => andThen(primaryBackup.start, watch),
+    start: (): Next<State> => andThen(primaryBackup.start(primaryBackup.initial), watch),
     /**
      * The state is lost, so *rejoin*.
      *
@@ -67,13 +67,13 @@ export const replica = (definition: {
        * @term acknowledge - Remove each client from `unanswered` whose count every replica has reached in `copied`,
        *   and send it `Response` with its entry in `sessions.answers`.
        */
-      Request: primaryBackup.receive["Request"],
+      Request: primaryBackup.receive.Request,
       /**
        * If it has a state and `view` is current, raise the sender's entry in `copied` to `count`. If every replica now
        * has an entry and some member is not `complete`, set `view.complete` to the members, and send `Complete` to the
        * manager. Then *acknowledge*.
        */
-      Copied: primaryBackup.receive["Copied"],
+      Copied: primaryBackup.receive.Copied,
       /**
        * Unless the view is older, adopt it with `sessions` and `count`, respond `Copied`, and *monitor*. If `queried`
        * is set, send the manager `HasState` for that view. Clear the other volatile fields.
@@ -84,18 +84,18 @@ export const replica = (definition: {
           ? ignore
           : andThen(installState(state, transfer, from, manager), watch),
       /** With a state, send `HasState` to the manager, whatever the `view`. Without one, raise `queried` to `view`. */
-      StateQuery: primaryBackup.receive["StateQuery"],
+      StateQuery: primaryBackup.receive.StateQuery,
       /**
        * Defer it if `view` is newer. If `view` is current, it has a state, and `count` is its own plus 1, apply the
        * request, adopt `count`, and respond `Copied`. Defer a higher `count`, and ignore a lower one.
        */
-      Copy: primaryBackup.receive["Copy"],
+      Copy: primaryBackup.receive.Copy,
       /**
        * Ignore a view that is not newer. Without a state, also ignore one in which it is a replica outside `complete`,
        * since `State` will follow. Otherwise adopt the view. Outside it or without a state, *rejoin*. As its *primary*,
        * clear `copied`, send `State` to the replicas, and *acknowledge*. Finally, *monitor*.
        */
-      NewView: (state, announcement, context): Reaction<State> => {
+      NewView: (state, announcement): Reaction<State> => {
         const { view } = announcement
         if (view.number <= state.view.number) return ignore
         const isReplica = view.members.indexOf(self) > 0
@@ -103,7 +103,7 @@ export const replica = (definition: {
         // request.
         if (isReplica && state.sessions !== null) return watch({ ...state, view })
         if (isReplica && !view.complete.includes(self)) return ignore
-        return andThen(primaryBackup.receive["NewView"](state, announcement, context), watch)
+        return andThen(primaryBackup.receive.NewView(state, announcement), watch)
       },
     },
     /**

@@ -14,7 +14,7 @@ import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
-import { primaryBackupServer } from "../primary-backup/server.ts"
+import { primaryBackupHandlers } from "../primary-backup/server.ts"
 import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
 import type { SessionLimit } from "../sessions.ts"
 import type { ReplicaView } from "../view-service.ts"
@@ -87,14 +87,12 @@ export const failoverServer = (
   const { rules } = settings
   const others = servers.filter((name) => name !== self)
   const server = serverMachine(heartbeat === undefined ? others : [...others, "beat"])
-  const primaryBackup = primaryBackupServer({
+  const primaryBackup = primaryBackupHandlers({
     self,
     views: manager,
-    view,
+    first: view,
     object,
     maxSessions,
-    // Chunking wraps the whole server, so that a reassembled State reaches the replica's handler.
-    chunkedTransfer: false,
     reportsHighestSequence: rules.reportsHighestSequence,
   })
   const own = replica({ server, primaryBackup, self, others, manager, timeout: heartbeat?.timeout })
@@ -104,10 +102,11 @@ export const failoverServer = (
     switchover(own),
   )
   const process = server.process({
-    initial: primaryBackup.start.state,
+    initial: primaryBackup.initial,
     ...serverVariant(handlers, rules, own),
     observed: ["sessions"],
   })
+  // Chunking wraps the whole server, so that a reassembled State reaches the replica's handler.
   const chunked = rules.chunkedTransfer ? withChunkedTransfer(process, ["State"]) : process
   // A restarted replica would accept its view's State again, and so go back before the requests that it has confirmed.
   const deployed = withForcedReceipts(chunked, ["State", "Chunk"])

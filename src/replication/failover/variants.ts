@@ -28,10 +28,10 @@ const simpleJoins = (replica: Replica, { checksReception }: Rules, timing: Heart
     sendHeartbeats(replica, timing, checksReception && state.sessions === null ? waiting(state) : state, others)
   return {
     start: () => andThen(handlers.start(), beat),
-    restart: (state, context) => andThen(handlers.restart(state, context), beat),
+    restart: (state) => andThen(handlers.restart(state), beat),
     receive: {
-      NewView: (state, announcement, context) => {
-        const adopt = (own: State) => handlers.receive.NewView(own, announcement, context)
+      NewView: (state, announcement) => {
+        const adopt = (own: State) => handlers.receive.NewView(own, announcement)
         return state.beatsUnanswered === undefined ? adopt(state) : andThen(next(answered(state)), adopt)
       },
       Heartbeat: (state, _, { from }) => heard(replica, state, from),

@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
 import { type AnyProcess, defer, ignore, type Next } from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
@@ -67,42 +68,17 @@ export const installState = (
     queried === undefined ? [] : send(views, { _tag: "HasState", view: queried }),
   )
 
-/**
- * A primary-backup server. It is the primary of the views whose first member it is, and a backup in its other views.
- *
- * @example The primary replicates a request before it responds.
- * ```ts
- * import { react, register } from "touchstone"
- * import { firstView, primaryBackupServer } from "touchstone/replication"
- *
- * const view = firstView(["s1", "s2"], ["s1", "s2"])
- * const server = primaryBackupServer({ self: "s1", views: "views", view, object: register(0) })
- * const read = { _tag: "Request", view: 1, sequence: 1, operation: { _tag: "Read" } } as const
- * const asked = react("s1", server, server.start.state, { _tag: "Message", message: read }, { now: 0, from: "c1" })
- * asked._tag === "Next" && asked.commands.map((command) => command._tag === "Send" && command.to) // => ["s2"]
- * ```
- *
- * @category Primary-backup
- */
-export const primaryBackupServer = (
-  definition: SessionLimit & ReplicaRules & {
-    /** Its own name. */
+/** The initial state and the handlers of a server. A failover server builds on them. */
+export const primaryBackupHandlers = (
+  settings: SessionLimit & {
     readonly self: string
-    /** The name of the view service. */
     readonly views: string
-    /** The first view. */
-    readonly view: ReplicaView
-    /** The replicated object. */
+    readonly first: ReplicaView
     readonly object: SequentialObject<any, any, any>
+    readonly reportsHighestSequence: boolean
   },
 ) => {
-  const { maxSessions, object, self, view: first, views } = knownOptions(
-    "primaryBackupServer",
-    definition,
-    VIEW_SERVER_KEYS,
-  )
-  const settings = resolveSettings("primaryBackupServer", definition)
-  const { chunkedTransfer, reportsHighestSequence } = settings.rules
+  const { first, maxSessions, object, reportsHighestSequence, self, views } = settings
 
   /** Discards any state, and asks to join the next view. */
   const join = (view: ReplicaView): Next<State> =>
@@ -123,7 +99,7 @@ export const primaryBackupServer = (
     )
   }
 
-  const rules = process({
+  return {
     initial: {
       ...withoutState(first),
       sessions: noSessions(object, maxSessions),
@@ -219,8 +195,47 @@ export const primaryBackupServer = (
         )
       },
     },
-    observed: ["sessions"],
-  })
+  } satisfies MachineRole<typeof server> & { readonly initial: State }
+}
+
+/**
+ * A primary-backup server. It is the primary of the views whose first member it is, and a backup in its other views.
+ *
+ * @example The primary replicates a request before it responds.
+ * ```ts
+ * import { react, register } from "touchstone"
+ * import { firstView, primaryBackupServer } from "touchstone/replication"
+ *
+ * const view = firstView(["s1", "s2"], ["s1", "s2"])
+ * const server = primaryBackupServer({ self: "s1", views: "views", view, object: register(0) })
+ * const read = { _tag: "Request", view: 1, sequence: 1, operation: { _tag: "Read" } } as const
+ * const asked = react("s1", server, server.start.state, { _tag: "Message", message: read }, { now: 0, from: "c1" })
+ * asked._tag === "Next" && asked.commands.map((command) => command._tag === "Send" && command.to) // => ["s2"]
+ * ```
+ *
+ * @category Primary-backup
+ */
+export const primaryBackupServer = (
+  definition: SessionLimit & ReplicaRules & {
+    /** Its own name. */
+    readonly self: string
+    /** The name of the view service. */
+    readonly views: string
+    /** The first view. */
+    readonly view: ReplicaView
+    /** The replicated object. */
+    readonly object: SequentialObject<any, any, any>
+  },
+) => {
+  const { maxSessions, object, self, view: first, views } = knownOptions(
+    "primaryBackupServer",
+    definition,
+    VIEW_SERVER_KEYS,
+  )
+  const settings = resolveSettings("primaryBackupServer", definition)
+  const { chunkedTransfer, reportsHighestSequence } = settings.rules
+  const handlers = primaryBackupHandlers({ self, views, first, object, maxSessions, reportsHighestSequence })
+  const rules = process({ ...handlers, observed: ["sessions"] })
   return withSettings(
     chunkedTransfer ? withChunkedTransfer(rules, ["State"]) : rules,
     settings,
