@@ -120,3 +120,18 @@ describe("a counterexample of 0.3.0 replays to its violation", () => {
     expect(outcome(textOf("explorer-path.txt"))).toEqual([undefined, "agreement", 10])
   })
 })
+
+describe("a checkpoint of 0.16.0 with class instances", () => {
+  const stored = releasedProject("0.16.0")
+
+  it.each([
+    ["table", 21, { verdict: "holds", distinct: 157, generated: 261, depth: 5 }],
+    ["replicas", 55, { verdict: "holds", distinct: 639, generated: 1_489, depth: 9 }],
+  ])("resumes with the counts of that release: %s", async (name, distinct, result) => {
+    const { [name]: model } = await import(pathToFileURL(join(stored, "instances.mjs")).href)
+    const checkpoint = { folder: join(stored, "checkpoints", name) }
+    // A search that started over would stop after the initial state.
+    expect(await Effect.runPromise(check(model, { checkpoint, maxDepth: 1 }))).toMatchObject({ distinct })
+    expect(await Effect.runPromise(check(model, { checkpoint }))).toMatchObject(result)
+  })
+})
