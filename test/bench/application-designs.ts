@@ -1,10 +1,10 @@
 /**
- * Designs in the style of application code: Sets, Maps and arrays of records, in few variables. They were written by a
- * language model. Both the checker and `plain-search.ts` call these functions.
+ * Designs in the style of application code: Sets, Maps, arrays of records and classes, in few variables. They were
+ * written by a language model. Both the checker and `plain-search.ts` call these functions.
  *
  * @module
  */
-import { Schema } from "effect"
+import { HashMap, Option, Schema } from "effect"
 import { type AnyModel, names, variables } from "../../src/index.ts"
 import type { Design } from "./plain-search.ts"
 
@@ -124,5 +124,53 @@ export const cachedRows = (size: number): Design => {
       ],
     },
     invariant: (s) => [...s.cache].every(([key, row]) => s.stale.has(key) || s.rows.get(key).version === row.version),
+  }
+}
+
+class Address extends Schema.Class<Address>("Address")({ city: Schema.String, street: Schema.String }) {}
+class Parcel extends Schema.Class<Parcel>("Parcel")({
+  to: Address,
+  stage: Schema.Literals(["depot", "van", "delivered", "returned"]),
+  attempts: Schema.Int,
+  courier: Schema.Option(Schema.String),
+}) {}
+
+/** Couriers deliver parcels, which are classes with an `Option`, in a `HashMap`. */
+export const parcelMap = (size: number): Design => {
+  type State = { readonly parcels: HashMap.HashMap<string, Parcel> }
+  const [id, courier] = [names("parcel", size), names("courier", 2)]
+  const waiting = (street: string) =>
+    new Parcel({ to: new Address({ city: "Lund", street }), stage: "depot", attempts: 0, courier: Option.none() })
+  const loadOf = (s: State, courier: string) =>
+    [...HashMap.values(s.parcels)].filter((parcel) => Option.contains(parcel.courier, courier)).length
+  const moved = (s: State, id: string, from: Parcel["stage"], change: (parcel: Parcel) => Partial<Parcel>) => {
+    const parcel = HashMap.getUnsafe(s.parcels, id)
+    return parcel.stage === from &&
+      { parcels: HashMap.set(s.parcels, id, new Parcel({ ...parcel, courier: Option.none(), ...change(parcel) })) }
+  }
+  return {
+    name: "parcels",
+    variables: { parcels: Schema.HashMap(Schema.String, Parcel) },
+    initial: { parcels: HashMap.fromIterable(id.map((id) => [id, waiting(`street of ${id}`)])) },
+    actions: {
+      load: [
+        { id, courier },
+        (s, { courier, id }) =>
+          loadOf(s, courier) < 2 && moved(s, id, "depot", () => ({ stage: "van", courier: Option.some(courier) })),
+      ],
+      deliver: [{ id }, (s, { id }) => moved(s, id, "van", () => ({ stage: "delivered" }))],
+      miss: [
+        { id },
+        (s, { id }) =>
+          moved(
+            s,
+            id,
+            "van",
+            ({ attempts }) => ({ stage: attempts < 1 ? "depot" : "returned", attempts: attempts + 1 }),
+          ),
+      ],
+    },
+    invariant: (s: State) =>
+      HashMap.every(s.parcels, ({ courier, stage }) => Option.isSome(courier) === (stage === "van")),
   }
 }

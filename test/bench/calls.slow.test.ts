@@ -6,6 +6,7 @@ import { expect, it } from "vitest"
 const RECORD = {
   Sets: 11_712_686,
   Maps: 1_743_403,
+  classes: 3_380_563,
   processes: 1_430_584,
   clock: 2_671_866,
   "step properties": 5_150_473,

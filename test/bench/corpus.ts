@@ -42,7 +42,10 @@ const termination = from(() => import("./termination-detection.ts"))
 const tla = from(() => import("../../spec/tla/index.ts"))
 const user = from(() => import("./user-models.ts"))
 
-const designed = (name: "jobQueue" | "cachedRows" | "orderTable", size: number): Pick<Entry, "design" | "load"> => {
+const designed = (
+  name: "jobQueue" | "cachedRows" | "orderTable" | "parcelMap",
+  size: number,
+): Pick<Entry, "design" | "load"> => {
   const designs = () => import("./application-designs.ts")
   return {
     design: async () => (await designs())[name](size),
@@ -239,6 +242,7 @@ export const corpus: ReadonlyArray<Entry> = [
   { name: "application: jobs in Sets and a Map", distinct: 24_832, ...designed("jobQueue", 8) },
   { name: "application: rows in Maps", distinct: 32_768, ...designed("cachedRows", 5) },
   { name: "application: orders in arrays", distinct: 38_016, ...designed("orderTable", 5) },
+  { name: "application: classes in a HashMap", distinct: 6_081, ...designed("parcelMap", 4) },
   { name: "stateright/paxos-register/3-clients", distinct: 1_194_428 },
   { name: "commit/three-phase-commit/recover-3", distinct: 465_601 },
   { name: "consensus/multi-paxos/leader-change", distinct: 775_892 },

@@ -13,6 +13,7 @@ import type { AnyModel } from "../../src/index.ts"
 const MODELS: { readonly [name: string]: () => Promise<AnyModel> } = {
   Sets: async () => (await import("./user-models.ts")).workQueue(5),
   Maps: () => import("./application-designs.ts").then(({ cachedRows, modelOf }) => modelOf(cachedRows(3))),
+  classes: () => import("./application-designs.ts").then(({ modelOf, parcelMap }) => modelOf(parcelMap(2))),
   processes: async () =>
     (await import("./user-models.ts")).wholeLogRaft({ servers: 3, candidates: 1, terms: 2, entries: 1 }),
   clock: async () => (await import("./user-models.ts")).keyRotation(10),

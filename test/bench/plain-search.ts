@@ -16,7 +16,8 @@ export interface Design {
 const keyOf = (value: any): string => {
   if (typeof value !== "object" || value === null) return JSON.stringify(value)
   if (Array.isArray(value)) return `[${value.map(keyOf)}]`
-  if (value instanceof Set || value instanceof Map) return `<${[...value].map(keyOf).toSorted()}>`
+  // An `Option` is iterable too, but has a tag. Any other iterable is a set or a map.
+  if (Symbol.iterator in value && !("_tag" in value)) return `<${[...value].map(keyOf).toSorted()}>`
   return `{${Object.keys(value).toSorted().map((key) => `${key}:${keyOf(value[key])}`)}}`
 }
 
