@@ -128,7 +128,7 @@ const categoryPage = (
     title: `${category} · ${name}`,
     description: `${category}: the API reference of ${name}.`,
     body: `<p class="quiet"><a href="../${modulePath(name)}">${name}</a></p><h1>${escaped(category)}</h1>
-<div class="prose">${guaranteesMarkup(name, entries, subjects)}${aboutOf(api, module, category)}${
+<div class="prose api">${guaranteesMarkup(name, entries, subjects)}${aboutOf(api, module, category)}${
       entries.map((entry) => api.markup(entry)).join("\n")
     }</div>`,
     outline: entries.map(({ anchor, name }) => ({ id: anchor, title: name })),
@@ -159,7 +159,7 @@ const indexPage = (
     path,
     title: name,
     description,
-    body: `<h1>${name}</h1><div class="prose">${api.prose(markdown.replace(/^# .*\n+/, ""))}</div>${
+    body: `<h1>${name}</h1><div class="prose api">${api.prose(markdown.replace(/^# .*\n+/, ""))}</div>${
       [...sections.map(section("h2")), ...folded].join("\n")
     }`,
     outline: [...sections.map(([title]) => title), ...folded.map(() => ADVANCED)]

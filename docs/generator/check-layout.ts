@@ -1,7 +1,7 @@
 /**
  * Tests the built site in a browser. No guide or specification page scrolls sideways on a phone, no specification page
- * is too long, and one page of each kind passes axe's accessibility rules. A page takes half a second, so without
- * `TOUCHSTONE_ALL=true` only the largest guides and specifications are measured.
+ * is too long, no example of the API reference is cut off, and one page of each kind passes axe's accessibility rules.
+ * A page takes half a second, so without `TOUCHSTONE_ALL=true` only the largest guides and specifications are measured.
  *
  * @module
  */
@@ -53,6 +53,12 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
     )
     if (/^specifications\/(?!index|.*-source)/.test(page) && height > MAX_HEIGHT) {
       problems.push(`${page} is ${height} pixels high; the limit is ${MAX_HEIGHT}`)
+    }
+    if (page.startsWith("api/")) {
+      const cut = await value(
+        `[...document.querySelectorAll("pre")].filter((pre) => pre.scrollWidth > pre.clientWidth).length`,
+      )
+      if (cut > 0) problems.push(`${page} has ${cut} blocks of code that are cut off`)
     }
     if (KINDS.includes(page)) {
       await value(`${axe}; 0`)
