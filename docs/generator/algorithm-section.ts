@@ -12,10 +12,11 @@ import { variablesOf } from "./algorithm/variables.ts"
 import { code, codeMarkup, counted, folded, inline, type Section, section } from "./markup.ts"
 import { linked, type Links, pageOf, type Subject } from "./subject.ts"
 
-const STORAGE = {
-  durable: "Durable state <span>written to disk before anything is sent</span>",
-  unforced: "Unforced state <span>written without fsync, so a crash may lose it</span>",
-  volatile: "Volatile state <span>reset by a crash</span>",
+/** The heading and the explanation of each kind of state. */
+export const STORAGE = {
+  durable: ["Durable state", "written to disk before anything is sent"],
+  unforced: ["Unforced state", "written without fsync, so a crash may lose it"],
+  volatile: ["Volatile state", "reset by a crash"],
 }
 
 /** The words for a handler's key, in the order of the page. A name may follow them. */
@@ -50,12 +51,19 @@ const rankOf = ({ events }: Rule): number => Object.keys(EVENTS).indexOf(events[
 
 const isBalancer = ({ rules }: Role): boolean => rules.some(({ events }) => events[0].key === "choose")
 
-const eventWords = ({ events }: Rule): string =>
+/** How the rules of these roles are to be read. */
+export const semanticsOf = (roles: ReadonlyArray<Role>): ReadonlyArray<string> => [
+  ...roles.some(({ messages }) => messages.length > 0) ? [SEMANTICS] : [],
+  ...roles.some(isBalancer) ? [BALANCER_SEMANTICS] : [],
+]
+
+/** The events of a rule, as Markdown. */
+export const eventWords = ({ events }: Rule): string =>
   Array.from(
     Map.groupBy(events, ({ key }) => key),
     ([key, same]) => {
       // A wrapper's handler is found once for each use of the wrapper.
-      const names = new Set(same.flatMap(({ name = key }) => name === key ? [] : code(name)))
+      const names = new Set(same.flatMap(({ name = key }) => name === key ? [] : `\`${name}\``))
       return `${EVENTS[key]} ${[...names].join(", ")}`.trimEnd()
     },
   ).join(" · ")
@@ -73,7 +81,8 @@ const row = (role: Role, title: string, words: string, code: string, id?: string
     codeMarkup(code, "ts", (word) => code.includes(`${word}(`) ? anchorOf(role, word)?.replace(/^/, "#") : undefined)
   }</div>`
 
-const inPageOrder = (rules: ReadonlyArray<Rule>): ReadonlyArray<Rule> =>
+/** Rules in the order of their events. */
+export const inPageOrder = (rules: ReadonlyArray<Rule>): ReadonlyArray<Rule> =>
   rules.toSorted((one, other) => rankOf(one) - rankOf(other))
 
 /** Renders Markdown with its links. */
@@ -113,11 +122,11 @@ const partMarkup = (role: Role, id: string | undefined, render: Render): string 
   const topics = Map.groupBy(rules, ({ topic }) => isGrouped ? topic : "")
   const changes = inPageOrder(role.rules).flatMap((rule) =>
     rule.changes.filter(({ name }) => name === id)
-      .map(({ meaning }) => `<div><dt><b>${eventWords(rule)}</b></dt><dd>${render(meaning)}</dd></div>`)
+      .map(({ meaning }) => `<div><dt><b>${inline(eventWords(rule))}</b></dt><dd>${render(meaning)}</dd></div>`)
   )
   return [
-    ...Object.entries(STORAGE).map(([kind, title]) =>
-      fieldsMarkup(title, own(role.state).filter(({ storage }) => storage === kind), render)
+    ...Object.entries(STORAGE).map(([kind, [title, about]]) =>
+      fieldsMarkup(`${title} <span>${about}</span>`, own(role.state).filter(({ storage }) => storage === kind), render)
     ),
     fieldsMarkup("Added fields", own(role.additions), render),
     fieldsMarkup("Messages received", own(role.messages), render),
@@ -128,7 +137,7 @@ const partMarkup = (role: Role, id: string | undefined, render: Render): string 
       : "",
     ...[...topics].flatMap(([topic, rules]) => [
       `<h4>Rules${topics.size === 1 ? "" : `: ${topic.replaceAll("-", " ")}`}</h4>`,
-      ...inPageOrder(rules).map((rule) => row(role, eventWords(rule), render(rule.text), rule.code)),
+      ...inPageOrder(rules).map((rule) => row(role, inline(eventWords(rule)), render(rule.text), rule.code)),
     ]),
     changes.length === 0 ? "" : `<h4>Changes to other rules</h4><dl class="fields">${changes.join("\n")}</dl>`,
   ].join("\n")
@@ -211,8 +220,7 @@ export const algorithmSection = (
     "algorithm",
     "Algorithm",
     roles.length <= 1 && own.length === roles.length ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`,
-    own.some(({ messages }) => messages.length > 0) ? `<p class="quiet">${SEMANTICS}</p>` : "",
-    own.some(isBalancer) ? `<p class="quiet">${BALANCER_SEMANTICS}</p>` : "",
+    ...semanticsOf(own).map((words) => `<p class="quiet">${words}</p>`),
     own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`,
     own.map((role) => roleMarkup(role, links, isMain(role))).join("\n"),
     variables === "" ? "" : folded(

@@ -4,17 +4,18 @@
  * @module
  */
 import { existsSync, readFileSync, statSync } from "node:fs"
+import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { filePage, guidePage } from "./guide-page.ts"
 import { matchingFiles } from "./matching-files.ts"
 import { type Guide, guidePath, GUIDES } from "./navigation.ts"
 import type { Page } from "./site-page.ts"
-import { pathOf, type Subject } from "./subject.ts"
+import { markdownPathOf, pathOf, type Subject } from "./subject.ts"
 
 /** The results of `npm run mutate` and `npm run fuzz-report`. They take hours, so the page exists only if they do. */
 export const MEASURED: Guide = { file: "measured.md", label: "Mutation and fuzzing results", keywords: [] }
 
 /**
- * The pages of the guides. A link to a protocol's source leads to its specification page.
+ * The pages of the guides. A link to a protocol's source or Markdown page leads to its specification page.
  *
  * @throws if a guide is missing from the sidebar.
  */
@@ -24,6 +25,7 @@ export const guidePages = (subjects: ReadonlyArray<Subject>): ReadonlyArray<Page
   if (unlisted.length > 0) throw new Error(`add ${unlisted.join(", ")} to docs/generator/navigation.ts`)
   const known = new Map([
     ...subjects.flatMap((subject) => subject.files.map(({ path }) => [path, pathOf(subject)] as const)),
+    ...Object.keys(CORE_PROTOCOLS).map((name) => [markdownPathOf(name), pathOf({ name })] as const),
     ...guides.map(({ file }) => [file, guidePath(file)] as const),
   ])
   const files = new Map<string, Page>()

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { escaped } from "../../model-check/report/text/markup.ts"
+import { literal } from "./markdown.ts"
 
 const doi = (name: string): string => `https://doi.org/${name}`
 const tlaExample = (folder: string): string =>
@@ -108,10 +108,10 @@ export const PUBLICATIONS: { readonly [citation: string]: string } = {
   ),
 }
 
-/** A suite's `source` as HTML, with a link to each work. */
-export const sourceMarkup = (source: string): string => {
+/** A suite's `source` as Markdown, with a link to each work. */
+export const sourceMarkdown = (source: string): string => {
   const citation = Object.keys(PUBLICATIONS).find((citation) => source.includes(citation))
   return citation === undefined
-    ? escaped(source)
-    : source.split(citation).map(sourceMarkup).join(`<a href="${PUBLICATIONS[citation]}">${escaped(citation)}</a>`)
+    ? literal(source)
+    : source.split(citation).map(sourceMarkdown).join(`[${literal(citation)}](${PUBLICATIONS[citation]})`)
 }

@@ -10,21 +10,23 @@ import { FAILURE_KINDS, type FailureKind, kindOf } from "../../model-check/suite
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
 import { fuzzedProperties, fuzzedSize, PLANS, RUNS } from "../../test/fuzz/references.ts"
-import { BOUNDS, evidenceWords, headlinesOf, searchWords } from "./evidence.ts"
+import { BOUNDS, boundsLines } from "./evidence.ts"
 import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import { constantsOf, inWords, modelOf, type Subject } from "./subject.ts"
 
 /** A longer table is collapsed. */
 const MAX_ROWS = 8
 
-/** The faults or the change that distinguish a configuration, as HTML. */
-export const scenarioOf = ({ suite }: Subject, { name }: Configuration): string =>
-  inline(suite?.page?.configurations[name]?.fails ?? inWords(name))
+/** The faults or the change that distinguish a configuration, as Markdown. */
+export const scenarioWords = ({ suite }: Subject, { name }: Configuration): string =>
+  suite?.page?.configurations[name]?.fails ?? inWords(name)
+
+const scenarioOf = (subject: Subject, configuration: Configuration): string =>
+  inline(scenarioWords(subject, configuration))
 
 /** The whole scope of the checks that the top of the page cites. */
 const bounds = ({ suite }: Subject): ReadonlyArray<string> => {
-  const cited = suite === undefined ? [] : headlinesOf(suite)
-  const lines = cited.map((evidence) => `<p><b>${searchWords(evidence)}:</b> ${evidenceWords(evidence)}</p>`)
+  const lines = (suite === undefined ? [] : boundsLines(suite)).map((line) => `<p>${inline(line)}</p>`)
   return lines.length === 0 ? [] : [folded("Bounds of the main checks", "", lines.join("\n"), ` id="${BOUNDS}"`)]
 }
 

@@ -132,7 +132,7 @@ export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
   const groups = all.filter((group) => !isAdvanced(group))
   const item = (subject: Subject): string =>
     `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${escaped(lineOf(subject))}<small>${
-      evidenceLines(subject).join(" ")
+      inline(evidenceLines(subject, `${pageOf(subject)}.html`).join(" "))
     }</small></span></li>`
   const section = (heading: string) => ({ id, members, title }: SubjectGroup): string =>
     `<${heading} id="${id}">${title}</${heading}>\n<ul class="list">\n${members.map(item).join("\n")}\n</ul>`

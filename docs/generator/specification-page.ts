@@ -5,6 +5,7 @@
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
+import type { ProtocolPage } from "../../model-check/suite-definition/protocol-page.ts"
 import { algorithmSection } from "./algorithm-section.ts"
 import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
@@ -15,7 +16,7 @@ import { kitSection } from "./kit-section.ts"
 import { inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
-import { sourceMarkup } from "./publications.ts"
+import { sourceMarkdown } from "./publications.ts"
 import { resultSection } from "./result-section.ts"
 import type { Page } from "./site-page.ts"
 import { sourcePageOf } from "./source-page.ts"
@@ -40,6 +41,14 @@ ${lead === undefined ? "" : `<p class="lead">${escaped(lead)}</p>`}
 ${users.length === 0 ? "" : `<p><b>Used by:</b> ${users.join(", ")}.</p>`}`
 }
 
+/** A protocol's guarantees and their limits: terms, with their words as Markdown. */
+export const summaryOf = (page: ProtocolPage): ReadonlyArray<readonly [term: string, words: string]> => [
+  ["Guarantees", page.promises],
+  ["Assumptions", page.assumes],
+  ["Not guaranteed", page.doesNotPromise],
+  ...page.costs === undefined ? [] : [["Cost", page.costs] as const],
+]
+
 /** The top of a protocol's page: its names, purpose, origin and guarantees, beside the normal case. */
 const opening = (subject: Subject, links: Links): readonly [top: string, ...ReadonlyArray<Section>] => {
   const { page, source = "" } = subject.suite ?? {}
@@ -47,19 +56,14 @@ const opening = (subject: Subject, links: Links): readonly [top: string, ...Read
   const render = (words: string): string => inline(linked(words, links))
   const title = titleOf(subject)
   const keywords = (page.keywords ?? []).filter((keyword) => keyword.toLowerCase() !== title.toLowerCase())
-  const list = [
-    ["Guarantees", page.promises],
-    ["Assumptions", page.assumes],
-    ["Not guaranteed", page.doesNotPromise],
-    ["Cost", page.costs],
-  ].flatMap(([term = "", words]) => words === undefined ? [] : [`<dt>${term}</dt><dd>${render(words)}</dd>`])
-  const evidence = evidenceLines(subject).join(" <br>")
+  const list = summaryOf(page).map(([term, words]) => `<dt>${term}</dt><dd>${render(words)}</dd>`)
+  const evidence = evidenceLines(subject).map(inline).join(" <br>")
   const good = goodCase(subject)
   const introduction = `<div><h1>${escaped(title)}</h1>
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
 <p class="lead">${render(page.purpose)}</p>
 <p>${render(page.idea)}</p>
-<p class="quiet">Based on ${sourceMarkup(source)}.${
+<p class="quiet">Based on ${inline(sourceMarkdown(source))}.${
     page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
   }</p></div>`
   const summary = `${good}

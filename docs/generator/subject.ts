@@ -48,6 +48,9 @@ export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceA
 /** The path of a subject's page in the site. */
 export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
 
+/** The path of a core protocol's Markdown page in the repository. */
+export const markdownPathOf = (name: string): string => `docs/protocols/${name.split("/")[1]}.md`
+
 /** The claims that a subject's proofs establish. Of two with one name, it is that of the later proof. */
 export const provedOf = ({ proofs = [] }: Pick<Subject, "proofs">) => {
   const claims = proofs.flatMap(({ statements }) => statements).filter(({ kind }) => kind !== "lemma")
@@ -112,9 +115,14 @@ export interface Links {
 /**
  * Resolves links to pages in Markdown: `[Paxos Commit](commit/paxos-commit)`, and doc comments' links to functions.
  *
+ * @param urlOf - the address of a subject's page, with a story's fragment. By default, it is that on the site.
  * @throws if a link has no target page.
  */
-export const linked = (markdown: string, { api, functions, titles }: Links): string =>
+export const linked = (
+  markdown: string,
+  { api, functions, titles }: Links,
+  urlOf = (name: string, story: string): string => `${pageOf({ name })}.html${story}`,
+): string =>
   markdown
     .replaceAll(/\{@link (?:[\w/]+!)?([\w.]+)\s*(?:\|\s*([^}]+))?\}/g, (_, name: string, text: string | undefined) => {
       const page = functions.get(name)
@@ -124,5 +132,5 @@ export const linked = (markdown: string, { api, functions, titles }: Links): str
     })
     .replaceAll(/\]\(([a-z]+\/[a-z-]+)(#[a-z\d-]+)?\)/g, (_, name: string, story = "") => {
       if (!titles.has(name)) throw new Error(`a page links to ${name}, which has no page`)
-      return `](${pageOf({ name })}.html${story})`
+      return `](${urlOf(name, story)})`
     })

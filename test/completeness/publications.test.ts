@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { PUBLICATIONS, sourceMarkup } from "../../docs/generator/publications.ts"
+import { PUBLICATIONS, sourceMarkdown } from "../../docs/generator/publications.ts"
 import { suites } from "../../model-check/suites/index.ts"
 
 /** The works for which no address of the author or the publisher is known. */
@@ -11,13 +11,13 @@ const WITHOUT_ADDRESS = [
 
 describe("the sources of the suites", () => {
   it("each have a link", () => {
-    const unlinked = suites.filter(({ source }) => !sourceMarkup(source).includes("<a href=\"http"))
+    const unlinked = suites.filter(({ source }) => !sourceMarkdown(source).includes("](http"))
     expect(unlinked.map(({ name }) => name), "add the address to docs/generator/publications.ts").toEqual([])
   })
 
   it("link every dated work, except those without a known address", () => {
     const unlinked = suites.flatMap(({ source }) =>
-      sourceMarkup(source).replaceAll(/<a .*?<\/a>/g, ";").match(/[^,;]*\b(19|20)\d\d\b\)?/g) ?? []
+      sourceMarkdown(source).replaceAll(/\[.*?\]\(\S+\)/g, ";").match(/[^,;]*\b(19|20)\d\d\b\)?/g) ?? []
     )
     expect(
       unlinked.map((work) => work.trim()),

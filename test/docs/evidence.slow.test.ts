@@ -129,7 +129,7 @@ describe("the evidence for a property", () => {
   it("says how a configuration's schedules are restricted", () => {
     const [evidence] = evidenceFor(suiteOf("commit/two-phase-commit"), "agreement")
     expect(evidenceWords(evidence))
-      .toContain(`<a href="#restricted-schedules">Restricted schedules</a> (fail-stop: a timer fires only if`)
+      .toContain("[Restricted schedules](#restricted-schedules) (fail-stop: a timer fires only if")
     const restrictions = suites.flatMap((suite) =>
       suite.configurations.filter(({ expected }) => expected.verdict === "holds")
         .flatMap((configuration) => scopeOf(suite, configuration).restrictions)

@@ -35,6 +35,8 @@ export interface Rule {
   readonly extension: string | undefined
   /** How other extensions change it: the `name` of each, and the change as Markdown. */
   readonly changes: ReadonlyArray<{ readonly name: string; readonly meaning: string }>
+  /** The file of its code. */
+  readonly path: string
   /** The file and line. */
   readonly place: string
 }
@@ -135,6 +137,7 @@ const rulesOf = (
       topic: events[0].topic,
       extension: events[0].extension,
       changes: tagsOf(events[0].node, "extension"),
+      path: events[0].named.getSourceFile().fileName,
       place: placeOf(events[0].node),
     })),
     terms: [...new Set([...helpers, ...handlers.flatMap(({ named, node }) => [named, node])])].flatMap((node) =>

@@ -1,5 +1,5 @@
 import { Schema } from "effect"
-import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { describe, expect, it } from "vitest"
 import { NotASystem, sequenceDiagram } from "../../../../model-check/report/diagram/sequence-diagram.ts"
 import { changes, stateLines, stepLines, traceLines } from "../../../../model-check/report/trace/trace.ts"
 import {
@@ -14,6 +14,7 @@ import {
   unordered,
 } from "../../../../src/index.ts"
 import type { PlainState, Trace } from "../../../../src/model/trace.ts"
+import { mermaidParser } from "../../../support/mermaid-parser.ts"
 import { naiveTrace, type TakenStep } from "../../../support/naive-twin.ts"
 import { slow } from "../../../support/slow.ts"
 import { hello, plainHello } from "../../fixtures/hello.ts"
@@ -301,15 +302,6 @@ describe("a sequence diagram", () => {
     expect(() => sequenceDiagram(counter as AnyModel, { steps: [] })).toThrow(NotASystem)
   })
 })
-
-/** Mermaid's parser, which needs a DOM. Loading the two takes seconds. */
-const mermaidParser = async () => {
-  const window = new (await import("happy-dom")).Window()
-  // Mermaid itself defines the last one.
-  vi.stubGlobal("window", window).stubGlobal("document", window.document).stubGlobal("injected", undefined)
-  onTestFinished(() => void vi.unstubAllGlobals())
-  return (await import("mermaid")).default.parse
-}
 
 slow("Mermaid parses the diagram", async () => {
   const parse = await mermaidParser()
