@@ -92,7 +92,7 @@ ${LIVE_FIGURE}
 </div>
 <h2 id="read">Read a protocol</h2>
 <p>Each page has the algorithm, the evidence, and the assumptions under which each property holds. These are the
-core protocols; the index has <a href="specifications/index.html">all ${
+core protocols, which are all model checked and fuzzed; the index has <a href="specifications/index.html">all ${
     subjects.filter(({ suite }) => suite !== undefined).length
   } protocols and specifications</a>.</p>
 <div class="references">${render(referenceTable({ ofSuite: (name) => pathOf({ name }), ofGuide: guidePath }))}</div>

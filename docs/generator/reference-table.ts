@@ -1,6 +1,6 @@
 /**
- * The table of the core protocols, in the README and on the home page. Each tick is derived from its evidence: the
- * suites, the fuzzing plans, the proofs and the kits' guides.
+ * The table of the core protocols, in the README and on the home page. Each cell is derived from its evidence: the
+ * proofs and the kits' guides. Every protocol is checked and fuzzed, so these have no columns.
  *
  * @module
  */
@@ -21,17 +21,21 @@ export interface Urls {
 
 const [YES, NO] = ["✓", "–"]
 
-/** @throws unless each property has an exhaustive configuration that checks it, and is large enough for it to fail. */
-const checkedCell = (suite: Suite, { properties }: CoreProtocol): string => {
+/**
+ * @throws unless each main property has an exhaustive configuration that checks it and is large enough for it to fail,
+ *   and fast-check fuzzes one of them.
+ */
+const assertCheckedAndFuzzed = (suite: Suite, { properties }: CoreProtocol): void => {
   const unchecked = properties.find((name) => largeEnough(suite, name).every(({ expected }) => isFuzzed(expected)))
-  if (unchecked === undefined) return YES
-  throw new Error(
-    `the reference table names ${unchecked}, but ${suite.name} has no exhaustive configuration that checks it and is as large as one that violates it`,
-  )
+  if (unchecked !== undefined) {
+    throw new Error(
+      `the reference table names ${unchecked}, but ${suite.name} has no exhaustive configuration that checks it and is as large as one that violates it`,
+    )
+  }
+  if (!fuzzedProperties(suite).some((name) => properties.includes(name))) {
+    throw new Error(`the reference table names ${suite.name}, but fast-check fuzzes none of its main properties`)
+  }
 }
-
-const fuzzedCell = (suite: Suite, { properties }: CoreProtocol): string =>
-  fuzzedProperties(suite).some((name) => properties.includes(name)) ? YES : NO
 
 const provedCell = (suite: Suite, { provedOnly }: CoreProtocol, { ofGuide }: Urls): string => {
   if (proofsOfSuite(suite.name).length === 0) return NO
@@ -52,14 +56,13 @@ export const referenceTable = (urls: Urls, protocols = CORE_PROTOCOLS): string =
   const rows = Object.entries(protocols).map(([name, protocol]) => {
     const suite = suites.find((suite) => suite.name === name)
     if (suite === undefined) throw new Error(`the reference table names ${name}, which is not a suite`)
+    assertCheckedAndFuzzed(suite, protocol)
     const cells = [
       `[${protocol.label}](${urls.ofSuite(name)})`,
-      checkedCell(suite, protocol),
-      fuzzedCell(suite, protocol),
       provedCell(suite, protocol, urls),
       kitCell(suite, urls),
     ]
     return `| ${cells.join(" | ")} |`
   })
-  return ["| protocol | checked | fuzzed | proved | kit |", "|---|:-:|:-:|:-:|:-:|", ...rows].join("\n")
+  return ["| protocol | proved | kit |", "|---|:-:|:-:|", ...rows].join("\n")
 }

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { largeEnough } from "../../docs/generator/evidence.ts"
 import { referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
+import { markdownPathOf } from "../../docs/generator/subject.ts"
 import { flagConflict } from "../../model-check/cli/check/flag-options.ts"
 import { plainCheck } from "../../model-check/cli/check/plain-check.ts"
 import { plan } from "../../model-check/cli/load/selection.ts"
@@ -17,8 +18,8 @@ import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 
 const readme = readFileSync("README.md", "utf8")
 
-/** On the site, a link to a protocol's source leads to its page. */
-const IN_REPOSITORY: Urls = { ofSuite: (name) => `src/${name}.ts`, ofGuide: (file) => file }
+/** On the site, a link to a protocol's Markdown page leads to its specification page. */
+const IN_REPOSITORY: Urls = { ofSuite: markdownPathOf, ofGuide: (file) => file }
 
 /** The cells after the name, in the row of a suite with these main properties. */
 const cellsOf = (name: string, ...properties: ReadonlyArray<string>): ReadonlyArray<string> =>
@@ -84,13 +85,12 @@ describe("--core", () => {
 })
 
 describe("the table of reference protocols", () => {
-  it("ticks fuzzing, proofs and kits only where they exist", () => {
+  it("ticks proofs and kits only where they exist", () => {
     expect(cellsOf("commit/two-phase-commit", "agreement", "terminates"))
-      .toEqual(["✓", "✓", "✓", "[✓](docs/conformance-clusters.md#atomic-commit)"])
-    expect(cellsOf("service/circuit-breaker", "closes")[1]).toBe("–")
-    expect(cellsOf("service/retry-budget", "bounded").slice(2))
+      .toEqual(["✓", "[✓](docs/conformance-clusters.md#atomic-commit)"])
+    expect(cellsOf("service/retry-budget", "bounded"))
       .toEqual(["[one retrier](docs/proofs.md#shipped-proofs)", "–"])
-    expect(cellsOf("service/saga", "whole")[2]).toBe("[three steps](docs/proofs.md#shipped-proofs)")
+    expect(cellsOf("service/saga", "whole")[0]).toBe("[three steps](docs/proofs.md#shipped-proofs)")
   })
 
   it("counts only the configurations that check a property and are large enough for it to fail", () => {
@@ -107,6 +107,7 @@ describe("the table of reference protocols", () => {
     ["commit/one-phase-commit", [], "commit/one-phase-commit, which is not a suite"],
     ["commit/two-phase-commit", ["fast"], "fast, but commit/two-phase-commit has no exhaustive"],
     ["commit/two-phase-commit", ["mayCommit"], "mayCommit, but commit/two-phase-commit has no"],
+    ["service/circuit-breaker", ["closes"], "fast-check fuzzes none of its main properties"],
     ["lock/redlock", [], "name a configuration of lock/redlock in core-protocols.ts"],
   ])("rejects the row of %s with %j", (name, properties, message) => {
     expect(() => cellsOf(name, ...properties)).toThrow(message)
