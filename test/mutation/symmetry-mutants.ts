@@ -200,7 +200,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: keys are not names",
     file: NAMES,
-    from: "put(image, this.#substituteText(key, substitution),",
+    from: "put(image, renamed[at],",
     to: "put(image, key,",
   },
 ]

@@ -184,6 +184,34 @@ it("reports a dependence under symmetry reduction", () => {
   )
 })
 
+describe("a record whose keys are symmetric names", () => {
+  const { action, always, model } = variables({ tickets: Schema.Record(Schema.String, Schema.Int) })
+  const draw = action({ key: KEYS }, ({ tickets }, { key }) => {
+    const ticket = Math.max(0, ...Object.values(tickets)) + 1
+    return !tickets[key] && { tickets: { ...tickets, [key]: ticket } }
+  })
+  const drawing = (tickets: Record<string, number>, p: ReturnType<typeof always>): AnyModel => ({
+    ...model({ name: "tickets", initial: { tickets }, actions: { draw }, properties: { p } }),
+    symmetric: [KEYS],
+  })
+
+  slow("does not count as varying in its order under symmetry reduction", () => {
+    const keys = [..."abcde"]
+    const { action, always, model } = variables({ load: Schema.Record(Schema.Literals(keys), Schema.Int) })
+    const add = action({ key: keys }, ({ load }, { key }) => ({ load: { ...load, [key]: (load[key] + 1) % 6 } }))
+    const properties = { low: always(({ load }) => keys.every((key) => load[key] < 6)) }
+    const initial = { load: Object.fromEntries(keys.map((key) => [key, 0])) }
+    const loads = { ...model({ name: "loads", initial, actions: { add }, properties }), symmetric: [keys] }
+    const { distinct, remarks = [] } = Effect.runSync(check(loads))
+    expect([distinct, remarks.filter((text) => text.includes("insertion order"))]).toEqual([252, []])
+  })
+
+  it.each([[{}], [{ a: 0, b: 0, c: 0 }]])("is still rejected if a property reads its order: %j", (tickets) => {
+    const firstDrewFirst = always((s) => (Object.values(s.tickets)[0] ?? 0) <= 1)
+    expect(outcomeOf(drawing(tickets, firstDrewFirst))).toMatch(/not symmetric|insertion order/)
+  })
+})
+
 it("rejects the replay of a trace", () => {
   const { steps } = Effect.runSync(check(modelOf({ properties: { p: always((s) => s.n < 5) } }))).properties[0].trace!
   const last = steps.at(-1)!
