@@ -217,9 +217,16 @@ export class SystemGuards {
     const { impurities, processes, warnings } = this.#blueprint
     const context = this.#contextOf(from)
     const discarded: Array<string> = []
+    let reaction: Reaction<LocalState>
+    const outer = this.#running
     this.#running = running
-    handlerWatch.current?.consult(name, from, state, event._tag === "Message" ? event.message : event)
-    const reaction = observedReaction(name, processes.get(name)!, state, event, context, discarded)
+    try {
+      handlerWatch.current?.consult(name, from, state, event._tag === "Message" ? event.message : event)
+      reaction = observedReaction(name, processes.get(name)!, state, event, context, discarded)
+    } finally {
+      // The state is a view of a search, whose memory the model would otherwise hold after the search has ended.
+      this.#running = outer
+    }
     for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
     // A handler that was impure when the system was defined may look pure by now.
     const impurity = impurities.size === 0 ? undefined : impurities.get(handlerKey(name, event))
