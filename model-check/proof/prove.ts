@@ -13,7 +13,7 @@
  *
  * @module
  */
-import { Data, Effect } from "effect"
+import { Data, Effect, Queue } from "effect"
 import { createRequire } from "node:module"
 import { extname } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -21,7 +21,7 @@ import { Worker } from "node:worker_threads"
 import { isProof, type Proof, serialOf } from "../../src/system/proof/proof.ts"
 import { type ProveOptions, withDefaults } from "./options.ts"
 import type { ProofResult } from "./result.ts"
-import type { Job, Report } from "./worker.ts"
+import type { Job, Report, Task } from "./worker.ts"
 
 /**
  * The optional package that proofs need is not installed.
@@ -54,65 +54,52 @@ const isInstalled = (name: string): boolean => {
   }
 }
 
-const jobOf = (proofs: ReadonlyArray<Proof>, options: ProveOptions, loader: string | undefined): Job => ({
-  loader,
-  options: withDefaults(options),
-  proofs: proofs.map((proof) => {
-    if (!isProof(proof)) throw new Error("prove was not given a proof; make one with proof({ name, module }, …)")
-    const { module, name } = proof
-    if (typeof module === "string" && module.startsWith("file:")) {
-      return { name, module: module.replace(/[?#].*/, ""), serial: serialOf(proof) }
-    }
-    throw new Error(
-      `the module of the proof ${name} is ${module}; give import.meta.url, in a file that is an ES module`,
-    )
-  }),
-})
+/** @throws an Error if the prover's thread could not load the proof. */
+const taskOf = (proof: Proof): Task => {
+  if (!isProof(proof)) throw new Error("prove was not given a proof; make one with proof({ name, module }, …)")
+  const { module, name } = proof
+  if (typeof module === "string" && module.startsWith("file:")) {
+    return { name, module: module.replace(/[?#].*/, ""), serial: serialOf(proof) }
+  }
+  throw new Error(`the module of the proof ${name} is ${module}; give import.meta.url, in a file that is an ES module`)
+}
+
+const validated = <A>(validate: () => A): Effect.Effect<A, ProofFailed> =>
+  Effect.try({ try: validate, catch: (error) => new ProofFailed({ reason: (error as Error).message }) })
 
 /**
- * Proves several proofs with one solver. Interruption ends the worker.
+ * Starts a thread with a solver, and returns the function that proves on it, one proof at a time and none after a
+ * failure. Closing the scope ends the thread.
  *
  * @param loader - see {@link Job.loader}.
  */
-export const proveAll = Effect.fnUntraced(function*(
-  proofs: ReadonlyArray<Proof>,
-  options: ProveOptions,
-  { loader, onResult }: { readonly loader?: string; readonly onResult?: (result: ProofResult) => void } = {},
-) {
-  const workerData = yield* Effect.try({
-    try: () => jobOf(proofs, options, loader),
-    catch: (error) => new ProofFailed({ reason: (error as Error).message }),
-  })
+export const startProver = Effect.fnUntraced(function*(options: ProveOptions, loader?: string) {
+  const workerData: Job = { loader, options: yield* validated(() => withDefaults(options)) }
   if (!isInstalled("z3-solver")) return yield* new SolverMissing()
   const { behaviourOf } = yield* Effect.promise(() => import("./checking/behaviour.ts"))
   // This file runs from the sources and from `dist`.
   const file = new URL(`./worker${extname(fileURLToPath(import.meta.url))}`, import.meta.url)
-  return yield* Effect.acquireUseRelease(
-    Effect.sync(() => new Worker(file, { workerData, execArgv: ["--disable-warning=ExperimentalWarning"] })),
-    (worker) =>
-      Effect.callback<ReadonlyArray<ProofResult>, ProofFailed>((resume) => {
-        const results: Array<ProofResult> = []
-        const fail = (reason: string): void => {
-          worker.removeAllListeners("message")
-          resume(Effect.fail(new ProofFailed({ reason: `${proofs[results.length]?.name}: ${reason}` })))
-        }
-        worker.on("error", (error) => fail(error instanceof Error ? error.message : String(error)))
-        worker.on("exit", (status) => fail(`the prover ended with status ${status} before it had a verdict`))
-        worker.on("message", (report: Report) => {
-          if ("failure" in report) return fail(report.failure)
-          if (report.behaviour !== undefined && report.behaviour !== behaviourOf(proofs[results.length])) {
-            return fail(
-              "the proof behaves differently when its module is loaded again; it must not depend on mocks, arguments " +
-                "of the process, or variables and files that have changed since",
-            )
-          }
-          results.push(report.result)
-          onResult?.(report.result)
-          if (results.length === proofs.length) resume(Effect.succeed(results))
-        })
-      }),
+  const reports = yield* Queue.unbounded<Report>()
+  const fail = (failure: string): void => void Queue.offerUnsafe(reports, { failure })
+  const worker = yield* Effect.acquireRelease(
+    Effect.sync(() =>
+      new Worker(file, { workerData, execArgv: ["--disable-warning=ExperimentalWarning"] })
+        .on("message", (report: Report) => Queue.offerUnsafe(reports, report))
+        .on("error", (error) => fail(error instanceof Error ? error.message : String(error)))
+        .on("exit", (status) => fail(`the prover ended with status ${status} before it had a verdict`))
+    ),
     (worker) => Effect.promise(() => worker.terminate()),
   )
+  return Effect.fnUntraced(function*(proof: Proof): Effect.fn.Return<ProofResult, ProofFailed> {
+    worker.postMessage(yield* validated(() => taskOf(proof)))
+    const report = yield* Queue.take(reports)
+    if ("failure" in report) return yield* new ProofFailed({ reason: `${proof.name}: ${report.failure}` })
+    if (report.behaviour === undefined || report.behaviour === behaviourOf(proof)) return report.result
+    return yield* new ProofFailed({
+      reason: `${proof.name}: the proof behaves differently when its module is loaded again; it must not depend on ` +
+        "mocks, arguments of the process, or variables and files that have changed since",
+    })
+  })
 })
 
 /**
@@ -137,4 +124,4 @@ export const prove = (
   proof: Proof,
   options: ProveOptions = {},
 ): Effect.Effect<ProofResult, SolverMissing | ProofFailed> =>
-  Effect.map(proveAll([proof], options), ([result]) => result)
+  Effect.scoped(Effect.flatMap(startProver(options), (proveOne) => proveOne(proof)))

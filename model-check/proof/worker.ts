@@ -9,22 +9,29 @@ import type { ProveOptions } from "./options.ts"
 import type { ProofResult } from "./result.ts"
 import type { Solver } from "./solving/solver.ts"
 
+/** The settings of a thread. */
 export interface Job {
-  readonly proofs: ReadonlyArray<
-    { readonly module: string; readonly name: string; readonly serial: Serial | undefined }
-  >
   readonly options: Required<ProveOptions>
   /** The URL of a module whose `loadModule` imports the proofs' modules. Node's own `import` unless given. */
   readonly loader: string | undefined
 }
 
-/** One for each proof, in order; nothing follows a failure. Rejected code may be impure, so it is not sampled. */
+/** The message that asks a thread for a proof. */
+export interface Task {
+  readonly module: string
+  readonly name: string
+  readonly serial: Serial | undefined
+}
+
+/** One for each task; nothing follows a failure. Rejected code may be impure, so it is not sampled. */
 export type Report =
   | { readonly result: ProofResult; readonly behaviour: string | undefined }
   | { readonly failure: string }
 
-const { loader, options, proofs } = workerData as Job
+const { loader, options } = workerData as Job
 const report = (message: Report): void => parentPort!.postMessage(message)
+/** There is no listener during a task, so the thread exits if a module waits for something that never happens. */
+const nextTask = (): Promise<Task> => new Promise((resolve) => parentPort!.once("message", resolve))
 
 const { serialOf } = await import("../../src/system/proof/proof.ts")
 const { isSameProof } = await import("../../src/system/proof/serial.ts")
@@ -45,7 +52,8 @@ try {
     ? { loadModule: (url: URL) => import(url.href) }
     : await import(loader)
   let solver: Solver | undefined
-  for (const { module, name, serial } of proofs) {
+  for (;;) {
+    const { module, name, serial } = await nextTask()
     const proof = proofNamed(await loadModule(new URL(module)), module, name)
     if (!isSameProof(serial, serialOf(proof))) {
       throw new Error(

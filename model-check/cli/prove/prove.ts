@@ -5,7 +5,7 @@
  */
 import { Effect } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
-import { toggle } from "../flags.ts"
+import { atMost, MAX_WORKERS, optional, toggle } from "../flags.ts"
 
 export const proveCommand = Command.make(
   "prove",
@@ -25,6 +25,10 @@ export const proveCommand = Command.make(
         "How many states to explore in search of a real violation, also before the verdict proved (default: 10000)",
       ),
       Flag.withDefault(10_000),
+    ),
+    workers: optional(
+      atMost("workers", MAX_WORKERS),
+      "How many proofs to run concurrently (default: one per core and per 2 GiB of free memory, up to 8)",
     ),
   },
   (flags) =>

@@ -7,7 +7,9 @@ import { env, root } from "../touchstone.ts"
 
 it("Ctrl-C ends prove with the results so far and status 2", async () => {
   const targets = ["lock/optimistic-lock", "consensus/single-decree-paxos"]
-  const child = spawn(process.execPath, [join(root, "model-check/main.ts"), "prove", ...targets], { env })
+  const child = spawn(process.execPath, [join(root, "model-check/main.ts"), "prove", ...targets, "--workers", "1"], {
+    env,
+  })
   let output = ""
   child.stdout.on("data", (text) => output += text).once("data", () => child.kill("SIGINT"))
   expect(await once(child, "close")).toEqual([2, null])
