@@ -32,11 +32,11 @@ export const checkStream = <M extends AnyModel>(
   options: Omit<CheckOptions, "onProgress"> = {},
 ): Stream.Stream<Progress | Report<PlainStateOf<M>>, CheckFailed> =>
   Stream.unwrap(
-    Effect.map(startCheck(model, options), ({ end, next, search }) =>
+    Effect.map(startCheck(model, options), ({ advance, conclude, end, search }) =>
       Stream.paginate(undefined, () =>
-        Effect.map(next, (report) =>
-          [
-            [report as Report<PlainStateOf<M>> | undefined ?? search.progress()],
-            report === undefined ? Option.some(undefined) : Option.none(),
-          ] as const)).pipe(Stream.ensuring(end))),
+        Effect.gen(function*() {
+          const isOver = yield* advance
+          const element = isOver ? (yield* conclude) as Report<PlainStateOf<M>> : search.progress()
+          return [[element], isOver ? Option.none() : Option.some(undefined)] as const
+        })).pipe(Stream.ensuring(end))),
   )

@@ -88,3 +88,18 @@ export const isHeapFull = (part: number): boolean => {
   const { heap_size_limit, used_heap_size } = node.getBuiltinModule("node:v8").getHeapStatistics()
   return used_heap_size > part * oldGenerationLimit(node, heap_size_limit)
 }
+
+/** V8's function `gc`. Its flag affects only new contexts. */
+const garbageCollector = (process: NodeJS.Process): NodeJS.GCFunction | undefined => {
+  const { setFlagsFromString } = process.getBuiltinModule("node:v8")
+  setFlagsFromString("--expose-gc")
+  const collect = process.getBuiltinModule("node:vm").runInNewContext("globalThis.gc")
+  setFlagsFromString("--no-expose-gc")
+  return collect
+}
+
+/** Collects all garbage now, and returns the memory to the system as far as V8 and the allocator can. */
+export const collectGarbage = (): void => {
+  const collect = globalThis.gc ?? (node && garbageCollector(node))
+  collect?.({ type: "major", execution: "sync", flavor: "last-resort" })
+}

@@ -31,6 +31,12 @@ export interface RunProgress {
   readonly notAsExpected: number
   /** The time since the run started. */
   readonly seconds: number
+  /**
+   * The states of a reduced search that takes turns with the current one.
+   *
+   * @internal
+   */
+  readonly reducedStates?: number | undefined
 }
 
 const runFields = ({ chosen, notAsExpected, position, seconds }: RunProgress): ReadonlyArray<string> => [
@@ -66,6 +72,7 @@ export const progressLine = (name: string, progress: Progress, run?: RunProgress
   const hasRate = !isSymbolic && generated > 0 && seconds > 0
   const counts = [
     walks === undefined ? `${magnitude(distinct)} distinct` : `${magnitude(walks)} walks`,
+    ...(run?.reducedStates === undefined ? [] : [`${magnitude(run.reducedStates)} with --reduce-all`]),
     ...(hasRate ? [`${magnitude(generated / seconds)} ${walks === undefined ? "generated" : "steps"}/s`] : []),
   ]
   const sizes = [

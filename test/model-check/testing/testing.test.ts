@@ -6,6 +6,7 @@ import { assertHolds, checkSuite, holds, violates } from "../../../model-check/t
 import "../../../model-check/testing/vitest.ts"
 import { type AnyModel, implies, range, variables } from "../../../src/index.ts"
 import { slow } from "../../support/slow.ts"
+import { ballots } from "../check/ballots.ts"
 
 const { action, always, model } = variables({ n: Schema.Literals(range(0, 5)) })
 
@@ -193,4 +194,14 @@ describe("the matchers of vitest", () => {
     await expect(expect(counter({ natural })).not.toViolate("low")).rejects.toThrow("write toHold()")
     await expect(expect(counter).toHold()).rejects.toThrow("was not given a model")
   })
+})
+
+it("names reduceAll in the failure of a search that has reached a limit, if a reduction is unused", async () => {
+  const { model, safe } = ballots(4)
+  const [system, advice] = [model({ safe }), "\n  pass { reduceAll: true } to use every sound reduction"]
+  await expect(assertHolds(system, { maxStates: 100 })).rejects.toThrow(advice)
+  await expect(expect(system).toHold({ maxStates: 100 })).rejects.toThrow(advice)
+  await assertHolds(system, { maxStates: 100, reduceAll: true })
+  await expect(assertHolds(system, { maxDepth: 1, reduceAll: true })).rejects.toThrow(/expected holds$/)
+  await expect(assertHolds(counter({ low }), { maxStates: 2 })).rejects.toThrow(/expected holds$/)
 })
