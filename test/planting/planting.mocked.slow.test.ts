@@ -9,10 +9,11 @@ import { companionSuites, suitesFor } from "../../model-check/cli/load/loaded-su
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
-import { CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
-import { cheapestFirst, companionRowName, type PreliminaryCheck, sizePlan } from "../../model-check/suites/size-plan.ts"
+import { CORE_SUITES } from "../../model-check/suites/core-selection.ts"
+import { type PreliminaryCheck, sizePlan } from "../../model-check/suites/size-plan.ts"
 import { all } from "../support/replay.ts"
 import { long } from "../support/slow.ts"
+import { checksOf } from "./core-checks.ts"
 import { hasCounterexample, likeliestFirst, reports } from "./detection.ts"
 import { FITS, MISSED, MISSED_BY_CORE, NOT_IN_RULES } from "./exceptions.ts"
 import { FURTHER_BUGS } from "./further-bugs.ts"
@@ -51,13 +52,6 @@ const subjects = await Promise.all(suites.map(async (suite) => ({
   companions: await Effect.runPromise(companionSuites(suite.name)),
 })))
 
-/** The names of the configurations of a suite that pass in `--core`. */
-const passingInCore = ({ configurations, name: suite }: Suite): ReadonlyArray<string> =>
-  configurations
-    .filter(({ expected, long: isLong }) => expected.verdict === "holds" && isLong !== true)
-    .filter(({ expected, name }) => isCore({ suite, configuration: name, expected }))
-    .map(({ name }) => name)
-
 it("can plant every bug of the rules", () => {
   const unreadable = subjects.flatMap(({ bugs, suite }) =>
     bugs.filter(({ bug }) => bug === undefined).map(({ name }) => `${suite.name}/${name}`)
@@ -67,13 +61,7 @@ it("can plant every bug of the rules", () => {
 })
 
 describe.each(subjects)("$suite.name", ({ bugs, companions, suite }) => {
-  const core = [
-    ...passingInCore(suite),
-    ...companions.flatMap((one) => passingInCore(one).map((name) => companionRowName(one.name, name))),
-  ]
-  const plan = sizePlan(suite, suite.size!, 5, false, companions)
-  const shared = plan.preliminary.filter(({ name }) => core.includes(name))
-  const onlySized = cheapestFirst(plan).filter((row) => !shared.includes(row))
+  const { core, onlySized, shared } = checksOf(suite, companions)
 
   it("has every passing configuration of --core among the checks of --size", () => {
     expect(shared.map(({ name }) => name).toSorted()).toEqual(core.toSorted())
