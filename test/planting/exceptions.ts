@@ -28,7 +28,7 @@ export const MISSED: ByBug<string> = {
 }
 
 const hasTermOfTwo = ({ constants }: Configuration): boolean => constants["term"] === 2
-const hasCounter = ({ name }: Configuration): boolean => !/falsy|all-faults-3/.test(name)
+const hasCounter = ({ name }: Configuration): boolean => !/falsy|all-faults-3|flexible-5/.test(name)
 const isNamed = (wanted: string) => ({ name }: Configuration): boolean => name === wanted
 
 /**

@@ -62,7 +62,7 @@ const KNOWN: ReadonlyArray<TrackedBug> = [
     suite: RAFT,
     name: "voters-ignore-lease",
     source: "sofastack/sofa-jraft#25",
-    foundBy: "raft-reads-loyal",
+    foundBy: "deployed-all-faults-3",
     edits: [edit(`${RAFT}/election`, "=> isLoyal || role", "=> role")],
   },
   {
