@@ -36,16 +36,21 @@ it.each(TRACKED_BUGS)("each edit of $name has one place in the rules", ({ edits 
   expect(stale, "write these anew in tracked-bugs.ts").toEqual([])
 })
 
-describe.each(TRACKED_BUGS.filter(({ name }) => all || SAMPLE.has(name)))("$suite", ({ edits, foundBy, name, suite }) => {
-  it(`reports ${name}`, async () => {
-    const changes = changesOf(edits)
-    const [changed, ...companions] = await Promise.all(
-      [suite, ...companionsOf(suite)].map(async (one) =>
-        Object.values(await load(`model-check/suites/${one}.ts`, changes)).find(isSuite)!
-      ),
-    )
-    const { shared } = checksOf(changed, companions)
-    const likeliestFirst = shared.toSorted((one, other) => Number(other.name === foundBy) - Number(one.name === foundBy))
-    expect(likeliestFirst.find(isViolated)?.name, "if no row finds it, add one to core-protocols.ts").toBe(foundBy)
-  })
-})
+describe.each(TRACKED_BUGS.filter(({ name }) => all || SAMPLE.has(name)))(
+  "$suite",
+  ({ edits, foundBy, name, suite }) => {
+    it(`reports ${name}`, async () => {
+      const changes = changesOf(edits)
+      const [changed, ...companions] = await Promise.all(
+        [suite, ...companionsOf(suite)].map(async (one) =>
+          Object.values(await load(`model-check/suites/${one}.ts`, changes)).find(isSuite)!
+        ),
+      )
+      const { shared } = checksOf(changed, companions)
+      const likeliestFirst = shared.toSorted((one, other) =>
+        Number(other.name === foundBy) - Number(one.name === foundBy)
+      )
+      expect(likeliestFirst.find(isViolated)?.name, "if no row finds it, add one to core-protocols.ts").toBe(foundBy)
+    })
+  },
+)

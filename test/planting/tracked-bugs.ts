@@ -134,7 +134,11 @@ const BLIND: ReadonlyArray<TrackedBug> = [
     source: "etcd-io/etcd#20418, etcd-io/etcd#21399",
     foundBy: "basic-all-faults-3",
     edits: [
-      edit(`${RAFT}/reads`, "asked: role.asked + 1,", "asked: 1000 * (settings.clients.indexOf(client) + 1) + sequence,"),
+      edit(
+        `${RAFT}/reads`,
+        "asked: role.asked + 1,",
+        "asked: 1000 * (settings.clients.indexOf(client) + 1) + sequence,",
+      ),
       edit(
         `${RAFT}/reads`,
         "round.asked <= asked &&",
@@ -149,7 +153,13 @@ const BLIND: ReadonlyArray<TrackedBug> = [
     name: "failed-snapshot-never-resent",
     source: "dgraph-io/dgraph#2707",
     foundBy: "slow-link-chunks",
-    edits: [edit(`${RAFT}/snapshots`, `progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore`, "ignore")],
+    edits: [
+      edit(
+        `${RAFT}/snapshots`,
+        `progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore`,
+        "ignore",
+      ),
+    ],
   },
   {
     // A candidate counts a promise for one of its earlier ballots.
@@ -157,7 +167,13 @@ const BLIND: ReadonlyArray<TrackedBug> = [
     name: "stale-promise-counts",
     source: "luohaha/MyPaxos#18",
     foundBy: "step-lemmas",
-    edits: [edit(`${MULTI_PAXOS}/leader`, "role.ballot !== ballot || role.promised.includes(from)", "role.promised.includes(from)")],
+    edits: [
+      edit(
+        `${MULTI_PAXOS}/leader`,
+        "role.ballot !== ballot || role.promised.includes(from)",
+        "role.promised.includes(from)",
+      ),
+    ],
   },
   {
     // A candidate aligns the votes of its quorum at their ends, and not by slot.
@@ -213,7 +229,9 @@ const BLIND: ReadonlyArray<TrackedBug> = [
     name: "failed-probe-needs-threshold",
     source: "nodeshift/opossum#276, nodeshift/opossum#119",
     foundBy: "two-failures",
-    edits: [edit("service/circuit-breaker", `state.circuit === "half-open" || state.failures + 1`, "state.failures + 1")],
+    edits: [
+      edit("service/circuit-breaker", `state.circuit === "half-open" || state.failures + 1`, "state.failures + 1"),
+    ],
   },
   {
     // A compensation that overtakes its step leaves no record, so the step still takes effect.
