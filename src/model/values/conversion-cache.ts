@@ -28,16 +28,20 @@ const NODE_BYTES = 150
 /** Instances with deeper contents are not cached. This also ends the look-up of a circular value. */
 const MAX_DEPTH = 16
 
+/** What all instances with the same contents have in common. */
+interface Conversion extends Pick<PlainForm, "of" | "revive"> {
+  /** Whether the contents are the plain data, even in their order. */
+  readonly isVerbatim: boolean
+}
+
 /** A node of the trie. The path to it spells a class, and then the contents of an instance in their insertion order. */
 class Node {
   /** Most nodes have only one child, and comparing its key is much faster than a look-up in a map. */
   #firstKey: unknown
   #first: Node | undefined
   #others: Map<unknown, Node> | undefined
-  /** Whether the contents decide the conversion. Undefined until they have been converted. */
-  isDecisive: boolean | undefined
-  /** Set if the contents are the plain data, even in their order. */
-  form: Omit<PlainForm, "plain"> | undefined
+  /** Undefined until the contents have been converted, and null if they do not decide the conversion. */
+  conversion: Conversion | null | undefined
   encoding: string | undefined
 
   child(key: unknown): Node {
@@ -122,7 +126,7 @@ export class ConversionCache {
     const form = this.#tryFormAt(node, instance)
     if (form === undefined) return undefined
     const encoding = encodeForm(form)
-    if (node.isDecisive === true) {
+    if (node.conversion) {
       bytes += encoding.length
       node.encoding = encoding
     }
@@ -130,16 +134,19 @@ export class ConversionCache {
   }
 
   #formAt(node: Node, instance: object): PlainForm {
+    if (node.conversion === null) return this.#convert(instance)
     const reader = this.#readerOf(instance)!
-    if (node.isDecisive === undefined) {
-      const { of, plain, revive } = this.#convert(instance)
-      const isInOrder = !reader.isScalar && this.#follow(root.child(reader), plain, 0) === node
-      node.isDecisive = isInOrder || reader.isScalar || this.#isCopy(plain, reader.read(instance))
-      if (!isInOrder) return { of, plain, revive }
-      node.form = { of, revive }
+    if (node.conversion === undefined) {
+      const form = this.#convert(instance)
+      // Effect caches hashes, so a round trip may fail only because this object was mutated after it was hashed.
+      if (form.isFallback === true) return form
+      const isVerbatim = !reader.isScalar && this.#follow(root.child(reader), form.plain, 0) === node
+      const isDecisive = isVerbatim || reader.isScalar || this.#isCopy(form.plain, reader.read(instance))
+      node.conversion = isDecisive ? { of: form.of, revive: form.revive, isVerbatim } : null
+      if (!isVerbatim) return form
     }
-    if (node.form === undefined) return this.#convert(instance)
-    return { of: node.form.of, plain: reader.read(instance), revive: node.form.revive }
+    const { isVerbatim, of, revive } = node.conversion!
+    return { of, plain: isVerbatim ? reader.read(instance) : this.#convert(instance).plain, revive }
   }
 
   /** Undefined if the conversion fails. The caller then repeats it without the cache, which reports the error. */
@@ -195,8 +202,8 @@ export class ConversionCache {
       default: {
         const inner = this.#nodeOf(value, depth)
         if (inner === undefined) return undefined
-        if (inner.isDecisive === undefined) this.#tryFormAt(inner, value)
-        return inner.isDecisive === true ? from.child(inner) : undefined
+        if (inner.conversion === undefined) this.#tryFormAt(inner, value)
+        return inner.conversion ? from.child(inner) : undefined
       }
     }
   }

@@ -12,4 +12,6 @@ export interface PlainForm {
   readonly plain: unknown
   /** Rebuilds an instance from such data. */
   readonly revive: (plain: unknown) => object
+  /** Whether an earlier declaration accepted the instance, but failed the round trip. */
+  readonly isFallback?: boolean
 }

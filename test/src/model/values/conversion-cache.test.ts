@@ -166,7 +166,13 @@ const mutableObjectsIn = (value: unknown): ReadonlyArray<object> => {
 
 const compare = ({ make, schema }: Type, choose: Choose): void => {
   const convert = instancesOf(schema)
-  const [cached, uncached] = [cachedInstancesOf(schema), (instance: object) => convert(instance)]
+  const cached = cachedInstancesOf(schema)
+  let fallbacks = 0
+  const uncached: InstanceConverter = (instance) => {
+    const form = convert(instance)
+    if (form.isFallback === true) fallbacks++
+    return form
+  }
   for (let round = 0; round < 12; round++) {
     const made = Result.try(() => make(choose))
     if (Result.isFailure(made)) continue
@@ -176,10 +182,11 @@ const compare = ({ make, schema }: Type, choose: Choose): void => {
     const objects = mutableObjectsIn(value)
     if (objects.length === 0 || "error" in before) continue
     choose(...MUTATIONS)(choose(...objects))
+    fallbacks = 0
     const [actual, expected] = [observed(value, cached), observed(value, uncached)]
     expect(actual.encoding === before.encoding).toBe(expected.encoding === before.encoding)
     // Effect caches hashes, so a mutation can fail the round trip of contents that are valid in a new instance.
-    if (expected.error?.includes("round trip") !== true) expect(actual).toEqual(expected)
+    if (fallbacks === 0 && expected.error?.includes("round trip") !== true) expect(actual).toEqual(expected)
   }
 }
 
@@ -200,6 +207,18 @@ it("does not cache a class with its own codec, even where the variable's Schema 
   const Class = classOf({ item: Schema.Int }, (self) => ({ toCodecJson: revealing(self, item) }))
   const encode = encoder(cachedInstancesOf(Schema.Unknown))
   expect(encode(new Class({ item: 0 }))).not.toBe(encode(new Class({ item: 0 }).hide(1)))
+})
+
+it("does not apply the conversion of an object with a stale hash to equal instances", () => {
+  const schema = Schema.Option(Schema.HashSet(Schema.Array(Schema.Int)))
+  const member = [0]
+  const stale = Option.some(HashSet.make(member))
+  Hash.hash(stale)
+  member[0] = 1
+  const encode = encoder(cachedInstancesOf(schema))
+  encode(stale)
+  const fresh = Option.some(HashSet.make([1]))
+  expect(encode(fresh)).toBe(encoder(instancesOf(schema))(fresh))
 })
 
 it("tells apart contents whose parts differ only in their nesting", () => {
