@@ -16,8 +16,12 @@ export class Deadline {
     this.#signal = signal
   }
 
+  get isAborted(): boolean {
+    return this.#signal?.aborted === true
+  }
+
   get hasPassed(): boolean {
-    return this.#signal?.aborted === true || realTime() >= this.#end
+    return this.isAborted || realTime() >= this.#end
   }
 
   extend(milliseconds: number): void {

@@ -39,6 +39,8 @@ interface Statement extends Access {
 
 const isReal = ({ choice: { event } }: TracedStep): boolean => event?.message?.remote.isReal === true
 
+const isCommit = (step: TracedStep | undefined): boolean => step?.choice.event?.commitRank !== undefined
+
 const ownRank = (step: TracedStep, next: TracedStep | undefined): number => {
   if (step.role !== "step" || next === undefined || next.role === "fault") return RANK.landmark
   return step.choice.event?.message === undefined || isReal(step) ? 0 : RANK.call
@@ -49,7 +51,7 @@ const linesOf = (steps: ReadonlyArray<TracedStep>): Array<Line> => {
   const waiting = new Map<string, Line>()
   const kept = lines.filter((line) => {
     const { event } = line.choice
-    if (event?.message === undefined || !isReal(line)) return true
+    if (event?.message === undefined || !isReal(line) || isCommit(line)) return true
     const call = `${event.actor.id} ${event.serial}`
     // The abort of a deadlock's victim is a second request of its call.
     if (event.kind === "request" && !waiting.has(call)) return waiting.set(call, line)
@@ -57,7 +59,7 @@ const linesOf = (steps: ReadonlyArray<TracedStep>): Array<Line> => {
     const request = waiting.get(call)
     if (request === undefined || line.role === "fault") return true
     waiting.delete(call)
-    const isImmediate = lines[event.scheduledAt!] === request
+    const isImmediate = lines[event.scheduledAt!] === request || isCommit(lines[event.scheduledAt!])
     if (isImmediate) request.text += ` ← ${event.message.label()}`
     else line.rank = RANK.landmark
     request.rank = Math.max(request.rank, line.rank)
@@ -129,4 +131,24 @@ export const conflictLines = (steps: ReadonlyArray<TracedStep>, maxLines: number
   const kept = new Set(ranked.slice(1 - maxLines))
   const texts = lines.filter((line) => kept.has(line)).map((line) => lineOf(line, steps))
   return [...texts, ...omissionOf(lines.length - kept.size)]
+}
+
+/** The sentence about a statement that started before a split write had committed, if one did. */
+export const unseenWriteLines = (steps: ReadonlyArray<TracedStep>): Array<string> => {
+  const lines = steps.map((step): Line => ({ ...step, rank: 0 }))
+  const statements = statementsOf(lines).filter(({ line }) => line.role === "step" && !line.isUnsent)
+  const overlaps = lines.flatMap((commit, end) => {
+    if (!isCommit(commit)) return []
+    const { actor, serial } = commit.choice.event!
+    const write = statements.find(({ line: { choice } }) => choice.actor === actor && choice.event!.serial === serial)
+    if (write === undefined) return []
+    return statements.filter(({ position }) => position > write.position && position < end).map((other) => {
+      const shares = (tables: ReadonlyArray<string>): number => Number(tables.some((one) => write.writes.includes(one)))
+      // The text does not show the tables of a function or a trigger, so any overlap may be the race.
+      return { write, other, likelihood: 2 * shares(other.reads) + shares(other.writes) }
+    })
+  })
+  return overlaps.toSorted((one, other) => other.likelihood - one.likelihood).slice(0, 1).map(({ other, write }) =>
+    `  The statement of ${other.sender} could not yet see the write of ${write.sender}, which committed later.`
+  )
 }

@@ -8,6 +8,7 @@
  * @module
  */
 import { describe, expect, it, onTestFinished } from "vitest"
+import { currentExecution } from "../../../model-check/simulation/execution/execution.ts"
 import { long } from "../../support/slow.ts"
 import { useServers } from "../packages/seam/servers.ts"
 import {
@@ -39,6 +40,8 @@ const search = async (program: PooledProgram, isShared: boolean, isolated: boole
   const result = await explore(async (world) => {
     await real.sql.query(RESET)
     const logs = await startRequests(world, program, real, isShared)
+    // The second search is a sample, and has further outcomes.
+    if (currentExecution().facts.splitsWrites) return undefined
     return async () => {
       outcomes.add(JSON.stringify([logs, (await real.sql.query(CONTENTS)).rows, await real.keys.mget("n", "m")]))
     }

@@ -10,3 +10,5 @@ export const deposit = (isFixed: boolean): Promise<void> =>
     const [{ balance }] = await (isFixed ? query.for("update") : query)
     await tx.update(wallet).set({ balance: balance + 10 }) // lost update
   })
+
+export const query = (text: string): Promise<unknown> => db.execute(text)

@@ -13,3 +13,6 @@ const transaction = (isFixed: boolean) =>
 
 // A fiber has no stack, so its statements get the line that runs it.
 export const deposit = (isFixed: boolean): Promise<void> => runtime.runPromise(transaction(isFixed)) // lost update
+
+export const query = (text: string): Promise<unknown> =>
+  runtime.runPromise(PgClient.PgClient.use((sql) => sql.unsafe(text)))

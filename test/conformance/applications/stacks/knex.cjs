@@ -5,3 +5,5 @@ exports.deposit = (isFixed) =>
     const { balance } = await (isFixed ? tx("wallet").forUpdate() : tx("wallet")).first()
     await tx("wallet").update({ balance: balance + 10 }) // lost update
   })
+
+exports.query = (text) => db.raw(text)

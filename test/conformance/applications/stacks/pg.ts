@@ -7,3 +7,5 @@ export const deposit = async (isFixed: boolean): Promise<unknown> => {
   const { rows } = await pool.query("select balance from wallet")
   return await pool.query("update wallet set balance = $1", [rows[0].balance + 10]) // lost update
 }
+
+export const query = (text: string): Promise<unknown> => pool.query(text)

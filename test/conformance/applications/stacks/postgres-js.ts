@@ -7,3 +7,5 @@ export const deposit = (isFixed: boolean): Promise<void> =>
     const [{ balance }] = await tx`select balance from wallet ${isFixed ? tx`for update` : tx``}`
     await tx`update wallet set balance = ${balance + 10}` // lost update
   })
+
+export const query = (text: string): Promise<unknown> => sql.unsafe(text)

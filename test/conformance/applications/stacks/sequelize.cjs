@@ -8,3 +8,5 @@ exports.deposit = (isFixed) =>
     const wallet = await Wallet.findByPk(1, { transaction, lock: isFixed })
     await wallet.update({ balance: wallet.balance + 10 }, { transaction }) // lost update
   })
+
+exports.query = (text) => db.query(text)

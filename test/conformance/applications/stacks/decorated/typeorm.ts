@@ -10,3 +10,5 @@ export const deposit = (isFixed: boolean): Promise<void> =>
     const [wallet] = await manager.find(Wallet, isFixed ? { lock: { mode: "pessimistic_write" } } : {})
     await manager.update(Wallet, wallet.id, { balance: wallet.balance + 10 }) // lost update
   })
+
+export const query = (text: string): Promise<unknown> => db.query(text)

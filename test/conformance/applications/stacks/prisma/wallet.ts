@@ -9,3 +9,5 @@ export const deposit = (isFixed: boolean): Promise<void> =>
     const { balance } = await tx.wallet.findUniqueOrThrow({ where })
     await tx.wallet.update({ where, data: { balance: isFixed ? { increment: 10 } : balance + 10 } }) // lost update
   })
+
+export const query = (text: string): Promise<unknown> => prisma.$executeRawUnsafe(text)
