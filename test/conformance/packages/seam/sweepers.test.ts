@@ -8,7 +8,7 @@ import { type Scenario, simulate } from "../../../../model-check/simulation/inde
 import { ignore, increment, readAndWrite, useServers } from "./servers.ts"
 
 const { count, explore, newPool, newRedis, real } = useServers(`
-  create table holds (id serial, until timestamptz);
+  create table holds (id serial, until timestamptz); create unique index on holds (id) where id = 0;
   create table payments (status text, at timestamptz default now());
   create schema shop;
   create table shop.accounts (id int primary key, plan text, until timestamptz);
@@ -92,7 +92,8 @@ describe("the look-ahead", () => {
 describe("an hourly sweeper", () => {
   const racy = async (pool: Pool, time: string) =>
     (await pool.query("select from holds")).rowCount || pool.query(HOLD, [time])
-  const atomic = (pool: Pool, time: string) => pool.query(`${HOLD} where not exists (table holds)`, [time])
+  const atomic = (pool: Pool, time: string) =>
+    pool.query("insert into holds values (0, now() + $1) on conflict do nothing", [time])
 
   const booking = (
     book: typeof racy,
