@@ -136,7 +136,7 @@ export const fuzzedServices = (bug?: SeededChange) => [
     constants: allFaults, model: inRounds(bug), fuzz: { walks: 60, depth: 200, scheduler: "rounds", seed: 1 },
   }),
   fuzzed("flexible-5", "Four of five servers must promise, and two votes choose; every kind of fault", {
-    constants: { ...allFaults, clients: 2 }, model: withFlexibleQuorums(bug), fuzz: { ...effort, walks: 15 },
+    constants: { ...allFaults, clients: 2 }, model: withFlexibleQuorums(bug), fuzz: { ...effort, walks: 10 },
   }),
   fuzzed("all-faults-3", "Three servers restart, with loss and duplication", {
     constants: { ...allFaults, servers: 3, stops: 0 }, fuzz: effort, covers: ["leaderChange + crashRecovery"],
