@@ -70,7 +70,7 @@ describe.concurrent("on a terminal", () => {
     const story = await shown()
     expect(story).toContain("\n  Flawed variant: Concurrent writes lose an update.")
     expect(story).toContain("    0  ●     │    ●   Each client wants to update the\n       │     │    │   record.\n")
-    expect(story).not.toContain("sends")
+    expect(story).not.toMatch(/sends|is false, since/)
     expect(await shown("--set", "maxAttempts=2")).toMatch(/\n {2}Flawed variant\.\n[^]* sends c1 → store: Read/)
     for (const flag of ["--verbose", "--show=phase"]) {
       expect(await shown(flag)).toContain("\n        network: + store → c1:")
@@ -79,7 +79,16 @@ describe.concurrent("on a terminal", () => {
 
   it("describes the configurations of a suite", async () => {
     expect(visible(await onTerminal(["list", "optimistic-lock"], "2>/dev/null")))
-      .toContain("\n    Flawed variant: The store compares nothing.\n")
+      .toContain("\n    Flawed variant: Concurrent writes lose an update.\n")
+  })
+
+  it("fits the help and the table of --size into 80 columns", async () => {
+    const shown = async (...args: ReadonlyArray<string>) =>
+      visible(await onTerminal(["check", ...args], "2>/dev/null", { colour: true, size: "cols 80 rows 30" }))
+    const [help, table] = [await shown("--help"), await shown("round-robin", "--size", "3")]
+    expect(help).toMatch(/\n {2}--size integer {10}checks .*\n {26}\w/)
+    expect(table).toMatch(/\nevenly +holds with 3 backends +safety\n/)
+    expect(`${help}\n${table}`.split("\n").filter((line) => line.length > 80)).toEqual([])
   })
 
   it("wraps long lines, and truncates very long ones unless --full is set", async () => {

@@ -13,6 +13,7 @@ import type { Outcome } from "../outcome/judgement.ts"
 import type { Renderer } from "../outcome/rendered.ts"
 import { descriptionOf, pageText } from "../text/description.ts"
 import { conciseDetails, conciseStepLines } from "../trace/concise-trace.ts"
+import { cycleText } from "../trace/lasso-text.ts"
 
 /** A configuration, with the specification page of its suite. */
 interface Subject extends Pick<Outcome, "configuration" | "expected"> {
@@ -50,6 +51,10 @@ export const withStories = <Values, Step>(
     ...renderer,
     about: { ...kind !== undefined && { kind }, ...!isChanged && { description } },
     meaning: (property) => Object.hasOwn(claims, property) ? pageText(claims[property]) : undefined,
-    trace: (model, trace) => ({ ...concise(model, trace), story: storyOf({ page, configuration }, model, trace) }),
+    trace: (model, trace) => {
+      const cycle = trace.loop === trace.steps.length - 1 ? undefined : cycleText(trace)
+      const story = storyOf({ page, configuration }, model, trace)
+      return { ...concise(model, trace), story, ...cycle !== undefined && { cycle } }
+    },
   }
 }

@@ -76,12 +76,21 @@ const suiteText = ({ constants, description, name, source }: Suite, paint: Paint
 export const listText = (suites: ReadonlyArray<Suite>, paint: Paint): string =>
   suites.map((suite) => suiteText(suite, paint, columns(HEAD, suite.configurations.map(cellsOf)))).join("\n")
 
+/** The configurations whose failures a page features, in its order, followed by the others. */
+const featuredFirst = ({ configurations, page }: Suite): ReadonlyArray<Configuration> => {
+  const featured = Object.keys(page?.configurations ?? {})
+    .flatMap((name) =>
+      configurations.filter((one) => one.name === name && descriptionOf(page, one).title !== undefined)
+    )
+  return [...new Set([...featured, ...configurations])]
+}
+
 /** A paragraph per configuration, since a table with descriptions is too wide for a terminal. */
-const describedParagraphs = ({ configurations, page }: Suite, paint: Paint): string =>
-  configurations.flatMap((configuration) => {
+const describedParagraphs = (suite: Suite, paint: Paint): string =>
+  featuredFirst(suite).flatMap((configuration) => {
     const [name, constants, expected] = cellsOf(configuration)
-    const { kind, scenario } = descriptionOf(page, configuration)
-    const details = [labelledText(kind, scenario), constants && paint("dim", constants)]
+    const { kind, scenario, title } = descriptionOf(suite.page, configuration)
+    const details = [labelledText(kind, title ?? scenario), constants && paint("dim", constants)]
     return ["", `${paint("bold", name)}  ${expected}`, ...indented(details.filter((line) => line !== ""), 4)]
   }).join("\n")
 

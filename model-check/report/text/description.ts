@@ -48,11 +48,11 @@ export const labelledText = (kind: FailureKind | undefined, text: string | undef
 
 /** The lines that introduce a configuration's report. */
 export const descriptionLines = ({ kind, rule, scenario, title }: Description): ReadonlyArray<string> => {
-  // Without a headline, the scenario takes its place.
-  const [headline, further] = kind !== undefined && title === undefined ? [scenario] : [title, scenario]
+  // A headline restates its scenario.
+  const headline = title ?? scenario
   return [
-    ...kind === undefined ? [] : [labelledText(kind, headline)],
-    ...further === undefined ? [] : [`Scenario: ${withFullStop(further)}`],
+    ...kind !== undefined ? [labelledText(kind, headline)] : [],
+    ...kind === undefined && scenario !== undefined ? [`Scenario: ${withFullStop(scenario)}`] : [],
     ...rule === undefined ? [] : [`Broken rule: ${rule}`],
   ]
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import widthOf from "fast-string-width"
 import { wrapAnsi } from "fast-wrap-ansi"
 
 /** The hanging indent, in columns. */
@@ -23,6 +24,23 @@ export const wrappedLines = (line: string, width: number, hanging = HANGING_INDE
   const [first = "", ...rest] = wrapped(text, width - indent.length, true)
   return [" ".repeat(indentWidth) + first, ...rest.map((part) => indent + part)]
 }
+
+/** An indented term and the gap before its description, as in the help of a flag. */
+const TERM = /^ {2}\S.*? {2,}(?=\S)/
+
+/** Wraps a text with rows of terms and descriptions. A description stays in its column, or moves below a wide term. */
+export const wrapTerms = (text: string, width: number): string =>
+  text.split("\n").flatMap((line) => {
+    const [term] = TERM.exec(line) ?? []
+    if (term === undefined || widthOf(line) <= width) return wrappedLines(line, width)
+    const description = line.slice(term.length)
+    const column = widthOf(term)
+    if (column > width / 2) {
+      const indent = " ".repeat(2 + HANGING_INDENT)
+      return [...wrappedLines(term.trimEnd(), width), ...wrappedLines(indent + description, width, 0)]
+    }
+    return wrappedLines(description, width - column, 0).map((part, at) => (at === 0 ? term : " ".repeat(column)) + part)
+  }).join("\n")
 
 /** Wraps each line of a text. */
 export const wrapText = (text: string, width: number): string =>

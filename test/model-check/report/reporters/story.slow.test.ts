@@ -86,9 +86,8 @@ const greetings = (network: AnyNetwork): Subject => {
 
 describe("the report of a shipped row", () => {
   it("has its description, the property's meaning, and a sentence beside the lanes of each step", () => {
-    expect(textOf(blocked, { width: 80 }).split("\n").slice(1, 16)).toEqual([
+    expect(textOf(blocked, { width: 80 }).split("\n").slice(1, 15)).toEqual([
       "  Limitation: The coordinator crashes, and all participants block.",
-      "  Scenario: The coordinator crashes permanently.",
       "  violated   nonBlocking (deadlockFree, 9 steps)",
       "    Expected: every live participant decides.",
       "       p1  coordinator  p2",
@@ -114,9 +113,26 @@ describe("the report of a shipped row", () => {
     expect(textOf(blocked)).not.toContain("incomplete")
   })
 
+  it.each([
+    ["commit/two-phase-commit/blocked-2", "Then nothing changes any more.", /valid final state/],
+    ["service/saga/cannot-be-undone", "Then nothing changes any more.", /stays false[^]*warning: take.does/],
+    ["lock/optimistic-lock/starves", "Then steps 8 to 19 repeat forever.", /is taken in step/],
+    ["consensus/single-decree-paxos/outbid-forever", "repeat forever with higher numbers.", /fairness assumptions/],
+    ["lock/optimistic-lock/lost-update", "The store writes 1 for c1.", /is false, since/],
+  ])("ends %s with its bounds, and explains more only to someone who debugs it", (target, ending, explanation) => {
+    const subject = shipped(target)
+    const story = textOf(subject, { isShipped: true })
+    expect(story).toContain(`${ending}\n`)
+    expect(story).toMatch(/\n {2}assumes \(bound\): .*\n {2}as expected\n$/)
+    expect(story).not.toMatch(/fair|since|warning|stutter/)
+    expect(textOf(subject)).toMatch(explanation)
+    expect(textOf(subject, { isShipped: true, concise: false, verbose: true })).toMatch(explanation)
+    expect(textOf({ ...subject, expected: { verdict: "holds" } }, { isShipped: true })).toMatch(explanation)
+  })
+
   it("says what a flawed variant has changed", () => {
     expect(textOf(lostUpdate)).toMatch(
-      /Flawed variant: .*\n {2}Scenario: The store compares nothing\.\n {2}Broken rule: Write only if/,
+      /Flawed variant: Concurrent writes lose an update\.\n {2}Broken rule: Write only if/,
     )
   })
 
@@ -127,7 +143,7 @@ describe("the report of a shipped row", () => {
     ] as const,
   )("has the changes instead of the description if it %s", (_, change) => {
     const text = textOf({ ...lostUpdate, ...change })
-    expect(text).not.toMatch(/compares nothing|Broken rule/)
+    expect(text).not.toMatch(/lose an update|Broken rule/)
     expect(text).toMatch(
       /The store writes 1 for c1\.\n[ │]+deliver\(c1 → store: CompareAndSet\{.*\n[ │]+state\.store\.value: 2 → 1\n/,
     )
@@ -155,7 +171,7 @@ describe("the report of a shipped row", () => {
   it("has the description, the sentences and the changes in HTML", () => {
     const html = [...page([{ outcome: rendered(lostUpdate, withDiagrams(textRenderer)) }], [])].join("")
     for (
-      const text of ["compares nothing", "Expected: no update is lost.", "The store writes 1 for c1.", "value: 2 → 1"]
+      const text of ["lose an update", "Expected: no update is lost.", "The store writes 1 for c1.", "value: 2 → 1"]
     ) {
       expect(html).toContain(text)
     }
@@ -234,10 +250,14 @@ describe("the report of a user's system", () => {
   })
 })
 
-it("lists each row with its kind and its description", () => {
-  const listed = describedListText([suiteOf("lock/optimistic-lock")], plain, 80)
-  expect(listed).toMatch(/\n {2}lost-update .* steps\n {4}Flawed variant: The store compares nothing\.\n/)
-  expect(listed).toMatch(/\n {2}starves .*\n {4}Limitation: One client conflicts repeatedly\.\n/)
+it("lists the featured stories first, and each row once with its kind and its description", () => {
+  const suite = suiteOf("lock/optimistic-lock")
+  const listed = describedListText([suite], plain, 80)
+  const names = Array.from(listed.matchAll(/\n\n {2}(\S+)/g), ([, name]) => name)
+  expect(names.slice(0, 3)).toEqual(["lost-update", "aba", "starves"])
+  expect(names.toSorted()).toEqual(suite.configurations.map(({ name }) => name).toSorted())
+  expect(listed).toMatch(/\n {2}lost-update .* steps\n {4}Flawed variant: Concurrent writes lose an update\.\n/)
+  expect(listed).toMatch(/\n {2}sabotage-refusing .*\n {4}Seeded bug: The store rejects valid writes\.\n/)
 })
 
 it("does not call a setting that is one tick too short a limitation of the protocol", () => {
