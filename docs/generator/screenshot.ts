@@ -7,19 +7,13 @@ import { existsSync, writeFileSync } from "node:fs"
 import { inBrowser } from "../../test/support/browser.ts"
 import { pathOf } from "./subject.ts"
 
-const page = new URL(`../site/${pathOf({ name: "consensus/single-decree-paxos" })}`, import.meta.url)
+const page = new URL(`../site/${pathOf({ name: "commit/two-phase-commit" })}`, import.meta.url)
 if (!existsSync(page)) throw new Error("the site is not built; run npm run docs first")
 
 await inBrowser(async ({ open, picture, resize, showAs, value }) => {
-  await resize(1_400, 860)
+  await resize(1_400, 682)
   await showAs("light")
   await open(page.href)
-  await value(`{
-    for (const element of document.querySelectorAll("*")) element.style.scrollbarWidth = "none"
-    const story = document.getElementById("one-promise-missing")
-    story.closest("details").open = true
-    story.scrollIntoView({ behavior: "instant" })
-    scrollBy({ top: 10, behavior: "instant" })
-  }`)
+  await value(`for (const element of document.querySelectorAll("*")) element.style.scrollbarWidth = "none"`)
   writeFileSync(new URL("../site.png", import.meta.url), await picture(false))
 })

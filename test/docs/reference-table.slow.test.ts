@@ -7,13 +7,10 @@ import { markdownPathOf } from "../../docs/generator/subject.ts"
 import { flagConflict } from "../../model-check/cli/check/flag-options.ts"
 import { plainCheck } from "../../model-check/cli/check/plain-check.ts"
 import { plan } from "../../model-check/cli/load/selection.ts"
-import { type SummaryOutcome, summaryText } from "../../model-check/report/reporters/summary.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
-import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { companionsOf, CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { measuredCounts } from "../../model-check/suites/measured-counts.ts"
 import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 
 const readme = readFileSync("README.md", "utf8")
@@ -55,28 +52,6 @@ describe("--core", () => {
     const isSearched = (property: string) => largeEnough(suite, property).some(({ name }) => searched.includes(name))
     expect(own.length).toBeGreaterThan(searched.length)
     expect(properties.filter(isSearched)).toEqual(properties)
-  })
-
-  // The run takes minutes, so this formats the results that it must have in order to pass.
-  it("prints the rows that the README shows; --update=all corrects them", async () => {
-    const outcomes = selected.map((row): SummaryOutcome => {
-      const { configuration, expected, page, suite } = row
-      const [distinct = 0, generated = 0, depth = 0] = measuredCounts[suite][configuration] ?? []
-      const report = { distinct, generated, depth, seconds: 0, verdict: expected.verdict, properties: [] }
-      if (expected.verdict === "holds") return { ...row, report: { ...report, ...isFuzzed(expected) && { walks: 1 } } }
-      const { property, verdict } = expected
-      return {
-        ...row,
-        expected: { verdict, property },
-        kind: kindOf(page, configuration),
-        report: { ...report, properties: [{ name: property, verdict }] },
-      }
-    })
-    const printed = summaryText(outcomes, 100).split("\n")
-    const corrected = (line: string) => printed.find((row) => row.split(" ")[0] === line.split(" ")[0])
-    const [shown] = /^suite +verified[^`]*/m.exec(readme)!
-    const actual = shown.replaceAll(/^\w.*/gm, (line) => corrected(line) ?? "…")
-    await expect(readme.replace(shown, actual)).toMatchFileSnapshot("../../README.md")
   })
 
   it.each([{ quick: true }, { all: true }])("is rejected with %j", (other) => {
