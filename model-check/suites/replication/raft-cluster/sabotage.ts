@@ -7,6 +7,7 @@
 import { andThen, ignore, type SequentialObject } from "../../../../src/index.ts"
 import { applyOnce, type ClientRequest, type RaftLogEntry, type Sessions } from "../../../../src/replication/index.ts"
 import { committedMembers, membersOf } from "../../../../src/replication/raft-cluster/members.ts"
+import { termAt } from "../../../../src/replication/raft-cluster/state.ts"
 import { type Change, type HandlerOverride, next, send, without } from "../../sabotage.ts"
 
 const withoutAnswers: HandlerOverride = (original, before) =>
@@ -15,6 +16,28 @@ const withoutAnswers: HandlerOverride = (original, before) =>
     const emptied = { ...snapshot, sessions: { ...snapshot.sessions, answers: {} } }
     return next(snapshot === before.snapshot ? state : { ...state, snapshot: emptied })
   })
+
+/** Runs a leader's handler as if all its entries were of its own term. Its log and its messages keep the true terms. */
+const asIfOwnTerm = (original: Parameters<HandlerOverride>[0], state: any) => {
+  const { currentTerm, log, snapshot } = state
+  const reaction = original({ ...state, log: log.map((entry: RaftLogEntry) => ({ ...entry, term: currentTerm })) })
+  if (reaction._tag !== "Next") return reaction
+  const withTrueTerms = (entries: ReadonlyArray<RaftLogEntry>, after: number) =>
+    entries.map((entry, at) => log[after + at - snapshot.lastIncludedIndex] ?? entry)
+  const corrected = (message: any) =>
+    message._tag !== "AppendEntries" ? message : {
+      ...message,
+      prevLogTerm: termAt(state, message.prevLogIndex) || message.prevLogTerm,
+      entries: withTrueTerms(message.entries, message.prevLogIndex),
+    }
+  const after: any = reaction.state
+  return next(
+    { ...after, log: withTrueTerms(after.log, after.snapshot.lastIncludedIndex) },
+    ...reaction.commands.map((command) =>
+      command._tag === "Send" ? { ...command, message: corrected(command.message) } : command
+    ),
+  )
+}
 
 /** The seeded bugs of Raft servers that replicate an object. */
 export const raftSabotage = (object: SequentialObject<any, any, any>) =>
@@ -63,14 +86,7 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     /** A leader counts the replicas of entries of earlier terms. */
     earlierTermCommitted: {
       receive: {
-        Appended: (original, { log, ...state }, { success }) =>
-          success
-            ? andThen(
-              original({ ...state, log: log.map((entry: RaftLogEntry) => ({ ...entry, term: state.currentTerm })) }),
-              (after: any) =>
-                next({ ...after, log: log.slice(after.snapshot.lastIncludedIndex - state.snapshot.lastIncludedIndex) }),
-            )
-            : original(),
+        Appended: (original, state, { success }) => success ? asIfOwnTerm(original, state) : original(),
       },
     },
     /** A leader replaces its last entry with a new request, unless that entry is committed. */
