@@ -215,3 +215,17 @@ describe.concurrent("a peer outage", () => {
       })
     ))
 })
+
+it("logs once that a peer rejects its questions, although each has another stamp", () =>
+  onLoopback(({ log, network, node }) =>
+    Effect.gen(function*() {
+      yield* node("b", {})
+      const { ask } = yield* Effect.provide(Transport, network({ system: "other" }))
+      const count = (start: string) => log.lines.filter((line) => line.startsWith(start)).length
+      // On a loaded machine, a question may miss its deadline.
+      for (let writes = 0; writes < 3 || count("a cannot reach b") === 0; writes++) {
+        yield* ask!("a", "b", JSON.stringify({ writes }))
+      }
+      expect([count("a cannot reach b"), count("b closes a connection")]).toEqual([1, 1])
+    })
+  ))

@@ -66,7 +66,9 @@ const handleConnection = Effect.fnUntraced(function*(
   if (first === undefined) return {}
   const greeting = readGreeting(first)
   if (greeting?.system !== system || greeting.to !== name || !peers.includes(greeting.from)) {
-    return yield* reject(`${show(first)} is not a greeting to ${name} of ${system}`)
+    // A repeated warning is recognised by its text, and the question of an introduction changes with each attempt.
+    const quoted = greeting === undefined ? first : JSON.stringify({ ...greeting, question: undefined })
+    return yield* reject(`${show(quoted)} is not a greeting to ${name} of ${system}`)
   }
   from = greeting.from
   if (greeting.question !== undefined) {
