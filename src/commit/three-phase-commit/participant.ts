@@ -238,6 +238,7 @@ export const threePhaseParticipant = (
   const witnessed = withWitness(rules, {
     name: coordinator,
     requests: ["PreCommit", "FallBack", "TakeOver", "DecisionRequest"],
+    announcements: ["Abort"],
     hasMet: ({ vote }) => vote === "yes",
   })
   // An added participant has not voted, so it would abort a committed transaction, and tell a peer that recovers.

@@ -2,12 +2,13 @@
  * Probation: a log that has never met its {@link Witness} may be an empty one in the wrong folder.
  *
  * A participant without a vote tells its peers to abort, which is right only if its log is complete. The peers may never
- * have seen the right log, but the coordinator has if it has counted a vote. So their requests wait until the coordinator
- * has accepted this log. To the protocol, they are delayed or lost.
+ * have seen the right log, but the coordinator has if it has counted a vote. So their requests and its announcements wait
+ * until the coordinator has accepted this log. To the protocol, they are delayed or lost.
  *
  * @module
  */
 import { Deferred, Effect } from "effect"
+import type { Envelope } from "../../system/environment/network.ts"
 import type { AnyProcess, LocalState, Tagged, Witness } from "../../system/process/process.ts"
 import type { Transport } from "../ports.ts"
 import type { Stamp } from "../storage/incarnation.ts"
@@ -33,6 +34,8 @@ export class Probation {
   readonly #ended = Deferred.makeUnsafe<void>()
   /** Completes when the probation ends. */
   readonly ended: Effect.Effect<void> = Deferred.await(this.#ended)
+  /** The announcements to send when it ends, each with its instance. A restart would repeat them. */
+  readonly withheld: Array<readonly [instance: string, envelope: Envelope]> = []
 
   constructor(witness: Witness | undefined) {
     this.#witness = witness
@@ -59,9 +62,20 @@ export class Probation {
   }
 
   /** Whether a message must wait. The `state` of its instance is `undefined` if that has not begun. */
-  holds(from: string, { _tag }: Tagged, state: LocalState | undefined): boolean {
+  holds(from: string, message: Tagged, state: LocalState | undefined): boolean {
+    return this.#delays("requests", from, message, state)
+  }
+
+  /** Keeps an outgoing message in `withheld` if it must wait, and returns whether it does. */
+  withholds(instance: string, envelope: Envelope, state: LocalState | undefined): boolean {
+    const waits = this.#delays("announcements", envelope.to, envelope.message, state)
+    if (waits) this.withheld.push([instance, envelope])
+    return waits
+  }
+
+  #delays(kind: "requests" | "announcements", peer: string, { _tag }: Tagged, state: LocalState | undefined): boolean {
     const witness = this.#witness
-    if (witness === undefined || from === witness.name || !witness.requests.includes(_tag)) return false
+    if (witness === undefined || peer === witness.name || witness[kind]?.includes(_tag) !== true) return false
     return state === undefined || !witness.hasMet(state)
   }
 

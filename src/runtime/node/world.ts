@@ -40,7 +40,7 @@ export const worldOf = (
   instances: () => Instances,
   { alarms, callbacks, clock, environment, isServed, monitored, timing }: Services,
 ): World => {
-  const { channels, isTraced, journal, lost, name, orphanedLocks, queue, tolerance, waiters } = node
+  const { channels, isTraced, journal, lost, name, orphanedLocks, probation, queue, tolerance, waiters } = node
   const startedAt = clock.monotonicTimeNanosUnsafe()
 
   /**
@@ -78,7 +78,11 @@ export const worldOf = (
       journal.count()
       if (isTraced) journal.record(instance, { ...event(), time: clock.currentTimeMillisUnsafe() })
     },
-    send: (instance, envelope) => channels.send(instance, envelope),
+    send: (instance, envelope) => {
+      if (!probation.withholds(instance, envelope, instances().latestStateOf(instance))) {
+        channels.send(instance, envelope)
+      }
+    },
     tooLarge: (instance, envelope) => channels.tooLarge(instance, envelope),
     set: (instance, timer, alarm, ticks) => {
       const fires = Effect.gen(function*() {

@@ -50,6 +50,28 @@ describe.each<[string, RunnableSystem]>([
   })
 })
 
+it("in three-phase commit, a restart announces an abort only once the coordinator has accepted the log", async () => {
+  const { count, isolated, run, start, stop } = await tcpNodes(threePhaseCommit({ ...options, network: lossless }))
+  isolated.add("p1")
+  const p2 = await start("p2", voting())
+  await run((await start("coordinator", patient)).begin("t1"))
+  await run(p2.until(({ vote }) => vote === "yes", "t1"))
+  await stop("coordinator", "p2")
+  isolated.clear()
+
+  const p1 = await start("p1", voting(20))
+  await run(p1.begin("t1"))
+  expect(await run(decisionOf(p1, "t1"))).toBe("aborted")
+  await stop("p1")
+  const uncertain = await start("p2", voting())
+  await start("p1", voting())
+  await until(() => count("frames", "p2", "p1") > 2 || count("frames", "p1", "p2") > 0)
+  expect(count("frames", "p1", "p2")).toBe(0)
+
+  await start("coordinator", patient)
+  expect(await run(decisionOf(uncertain, "t1"))).toBe("aborted")
+})
+
 describe("a participant that has not voted tells its peer to abort while the coordinator is down", () => {
   const system = twoPhaseCommit({ ...options, network: lossy })
 
