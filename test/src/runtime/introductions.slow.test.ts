@@ -49,7 +49,7 @@ const agreeing: Case = {
   system: paxos,
   pair: ["a1", "a2"],
   optionsOf: (name) => name.startsWith("p") ? { milliseconds: 1_000 } : {},
-  work: ({ p1 }) => propose(p1 as never, "owner", "p1" as never),
+  work: ({ p1 }) => propose(p1 as never, "owner", "p1"),
 }
 
 const cases: Record<string, Case> = {
@@ -144,7 +144,7 @@ describe("an acceptor that has voted", () => {
     await cluster.stop("a2")
     await expect(cluster.start("a2", { log: other.logOf("a2") })).rejects.toThrow("remembers")
     await cluster.start("a2")
-    expect(await cluster.run(propose(cluster.nodes["p1"] as never, "next", "value" as never))).toBe("value")
+    expect(await cluster.run(propose(cluster.nodes["p1"] as never, "next", "value"))).toBe("value")
   })
 
   it("may start in an empty folder with acceptDataLoss, and then without", async () => {
@@ -154,7 +154,7 @@ describe("an acceptor that has voted", () => {
     for (const acceptDataLoss of [true, false]) {
       await cluster.stop("a1")
       await cluster.start("a1", { log, acceptDataLoss })
-      expect(await cluster.run(propose(cluster.nodes["p1"] as never, `${acceptDataLoss}`, "v" as never))).toBe("v")
+      expect(await cluster.run(propose(cluster.nodes["p1"] as never, `${acceptDataLoss}`, "v"))).toBe("v")
     }
   })
 })
@@ -171,5 +171,5 @@ it("a node that has sent nothing may lose its log, even after a restart", async 
     await cluster.stop("p2")
   }
   const proposer = await cluster.start("p2", { milliseconds: 1_000 })
-  expect(await cluster.run(propose(proposer as never, "owner", "p2" as never))).toBe("p1")
+  expect(await cluster.run(propose(proposer as never, "owner", "p2"))).toBe("p1")
 })
