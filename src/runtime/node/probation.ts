@@ -34,8 +34,8 @@ export class Probation {
   readonly #ended = Deferred.makeUnsafe<void>()
   /** Completes when the probation ends. */
   readonly ended: Effect.Effect<void> = Deferred.await(this.#ended)
-  /** The announcements to send when it ends, each with its instance. A restart would repeat them. */
-  readonly withheld: Array<readonly [instance: string, envelope: Envelope]> = []
+  /** The peers that must receive nothing until it ends, because an announcement to them has to wait. */
+  readonly #silenced = new Set<string>()
 
   constructor(witness: Witness | undefined) {
     this.#witness = witness
@@ -66,11 +66,16 @@ export class Probation {
     return this.#delays("requests", from, message, state)
   }
 
-  /** Keeps an outgoing message in `withheld` if it must wait, and returns whether it does. */
-  withholds(instance: string, envelope: Envelope, state: LocalState | undefined): boolean {
-    const waits = this.#delays("announcements", envelope.to, envelope.message, state)
-    if (waits) this.withheld.push([instance, envelope])
-    return waits
+  /** Notes a message that an instance in this `state` is about to send. */
+  sending({ message, to }: Envelope, state: LocalState | undefined): void {
+    if (this.#delays("announcements", to, message, state)) this.#silenced.add(to)
+  }
+
+  /** A transport that drops the frames to silenced peers. Lossless channels retransmit them afterwards. */
+  guarded(transport: Transport["Service"]): Transport["Service"] {
+    const send: typeof transport.send = (from, to, text) =>
+      Effect.suspend(() => this.#silenced.has(to) ? Effect.void : transport.send(from, to, text))
+    return this.hasEnded ? transport : { ...transport, send }
   }
 
   #delays(kind: "requests" | "announcements", peer: string, { _tag }: Tagged, state: LocalState | undefined): boolean {
@@ -81,6 +86,7 @@ export class Probation {
 
   #end(): void {
     this.#witness = undefined
+    this.#silenced.clear()
     Deferred.doneUnsafe(this.#ended, Effect.void)
   }
 }

@@ -79,9 +79,8 @@ export const worldOf = (
       if (isTraced) journal.record(instance, { ...event(), time: clock.currentTimeMillisUnsafe() })
     },
     send: (instance, envelope) => {
-      if (!probation.withholds(instance, envelope, instances().latestStateOf(instance))) {
-        channels.send(instance, envelope)
-      }
+      probation.sending(envelope, instances().latestStateOf(instance))
+      return channels.send(instance, envelope)
     },
     tooLarge: (instance, envelope) => channels.tooLarge(instance, envelope),
     set: (instance, timer, alarm, ticks) => {

@@ -69,6 +69,7 @@ it("in three-phase commit, a restart announces an abort only once the coordinato
   expect(count("frames", "p1", "p2")).toBe(0)
 
   await start("coordinator", patient)
+  await until(() => count("frames", "p1", "p2") > 0)
   expect(await run(decisionOf(uncertain, "t1"))).toBe("aborted")
 })
 
