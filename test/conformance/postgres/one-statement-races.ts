@@ -19,6 +19,7 @@ export const TABLES = `
     begin if not exists (table seat) then insert into seat values (who); end if; end $$;
   create function take_seat_alone(who text) returns void language plpgsql as $$
     begin perform pg_advisory_xact_lock(1); perform take_seat(who); end $$;
+  create procedure book(who text) language sql as 'select take_seat(who)';
   create function only_one() returns trigger language plpgsql as $$
     begin return case when not exists (table limited) then new end; end $$;
   create trigger only_one before insert on limited for each row execute function only_one()`
@@ -66,6 +67,8 @@ export const RACES: ReadonlyArray<Pattern> = [
     ONE_SEAT,
   ],
   ["a check in a function", "select take_seat($1)", ONE_SEAT],
+  ["a check in a procedure", "call book($1)", ONE_SEAT],
+  ["a check in DO", "do 'begin perform take_seat(null); end'", ONE_SEAT],
   ["a check in a trigger", "insert into limited values ($1)", "(select count(*) from limited) = 1"],
 ]
 
