@@ -75,7 +75,7 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
     if (found === undefined) return ""
     const { broken, outcome, search } = found
     const letters = broken.map((assumption) => `<a href="#${idOf(assumption)}">${letterOf(assumption)}</a>`).join("")
-    return `${outcomeMarkup(outcome)}<span role="img" aria-label="${search}">${MARKS[search].mark}</span>${letters}`
+    return `${outcomeMarkup(outcome)}<i role="img" aria-label="${search}">${MARKS[search].mark}</i>${letters}`
   }
   const table = tableMarkup(
     ["Fault", ...networks.map((network) => `<code>${network}</code>`), ...faults.map((_, other) => `+${other + 1}`)],
