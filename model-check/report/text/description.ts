@@ -46,13 +46,16 @@ const withFullStop = (text: string): string => text.replace(/[^.?!]$/, "$&.")
 export const labelledText = (kind: FailureKind | undefined, text: string | undefined): string =>
   withFullStop([kind && FAILURE_KINDS[kind].label, text].filter((part) => part !== undefined).join(": "))
 
-/** The lines that introduce a configuration's report. */
-export const descriptionLines = ({ kind, rule, scenario, title }: Description): ReadonlyArray<string> => {
-  // A headline restates its scenario.
+/** The lines that introduce a configuration's report. A title mostly restates its scenario, which is then left out. */
+export const descriptionLines = (
+  { kind, rule, scenario, title }: Description,
+  verbose = false,
+): ReadonlyArray<string> => {
   const headline = title ?? scenario
+  const showsScenario = kind === undefined || (verbose && title !== undefined)
   return [
     ...kind !== undefined ? [labelledText(kind, headline)] : [],
-    ...kind === undefined && scenario !== undefined ? [`Scenario: ${withFullStop(scenario)}`] : [],
+    ...showsScenario && scenario !== undefined ? [`Scenario: ${withFullStop(scenario)}`] : [],
     ...rule === undefined ? [] : [`Broken rule: ${rule}`],
   ]
 }
