@@ -2,8 +2,8 @@
  * Probation: a log that has never met its {@link Witness} may be an empty one in the wrong folder.
  *
  * A participant without a vote tells its peers to abort, which is right only if its log is complete. The peers may never
- * have seen the right log, but the coordinator has if it has counted a vote. So their requests and its announcements wait
- * until the coordinator has accepted this log. To the protocol, they are delayed or lost.
+ * have seen the right log, but the coordinator has if it has counted a vote. So until the coordinator has accepted this
+ * log, their requests wait, and it announces nothing. To the protocol, those messages are delayed or lost.
  *
  * @module
  */
@@ -34,8 +34,6 @@ export class Probation {
   readonly #ended = Deferred.makeUnsafe<void>()
   /** Completes when the probation ends. */
   readonly ended: Effect.Effect<void> = Deferred.await(this.#ended)
-  /** The peers that must receive nothing until it ends, because an announcement to them has to wait. */
-  readonly #silenced = new Set<string>()
 
   constructor(witness: Witness | undefined) {
     this.#witness = witness
@@ -63,22 +61,23 @@ export class Probation {
 
   /** Whether a message must wait. The `state` of its instance is `undefined` if that has not begun. */
   holds(from: string, message: Tagged, state: LocalState | undefined): boolean {
-    return this.#delays("requests", from, message, state)
+    return this.#concerns("requests", from, message, state)
   }
 
-  /** Notes a message that an instance in this `state` is about to send. */
-  sending({ message, to }: Envelope, state: LocalState | undefined): void {
-    if (this.#delays("announcements", to, message, state)) this.#silenced.add(to)
+  /**
+   * Whether an outgoing message must be dropped. Its receiver can ask for the decision instead. Delaying it would block
+   * the later messages of a lossless channel, and three-phase commit is unsafe if those are late.
+   */
+  suppresses({ message, to }: Envelope, state: LocalState | undefined): boolean {
+    return this.#concerns("announcements", to, message, state)
   }
 
-  /** A transport that drops the frames to silenced peers. Lossless channels retransmit them afterwards. */
-  guarded(transport: Transport["Service"]): Transport["Service"] {
-    const send: typeof transport.send = (from, to, text) =>
-      Effect.suspend(() => this.#silenced.has(to) ? Effect.void : transport.send(from, to, text))
-    return this.hasEnded ? transport : { ...transport, send }
-  }
-
-  #delays(kind: "requests" | "announcements", peer: string, { _tag }: Tagged, state: LocalState | undefined): boolean {
+  #concerns(
+    kind: "requests" | "announcements",
+    peer: string,
+    { _tag }: Tagged,
+    state: LocalState | undefined,
+  ): boolean {
     const witness = this.#witness
     if (witness === undefined || peer === witness.name || witness[kind]?.includes(_tag) !== true) return false
     return state === undefined || !witness.hasMet(state)
@@ -86,7 +85,6 @@ export class Probation {
 
   #end(): void {
     this.#witness = undefined
-    this.#silenced.clear()
     Deferred.doneUnsafe(this.#ended, Effect.void)
   }
 }

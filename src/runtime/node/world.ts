@@ -42,6 +42,7 @@ export const worldOf = (
 ): World => {
   const { channels, isTraced, journal, lost, name, orphanedLocks, probation, queue, tolerance, waiters } = node
   const startedAt = clock.monotonicTimeNanosUnsafe()
+  let suppressed = 0
 
   /**
    * A reply goes to the `request` that is waiting for it, or else to the environment. That is decided in the step: by
@@ -78,10 +79,11 @@ export const worldOf = (
       journal.count()
       if (isTraced) journal.record(instance, { ...event(), time: clock.currentTimeMillisUnsafe() })
     },
-    send: (instance, envelope) => {
-      probation.sending(envelope, instances().latestStateOf(instance))
-      return channels.send(instance, envelope)
-    },
+    send: (instance, envelope) =>
+      probation.suppresses(envelope, instances().latestStateOf(instance))
+        // In a trace, the message stays in flight.
+        ? `${name}-suppressed-${journal.stamp.epoch}-${++suppressed}`
+        : channels.send(instance, envelope),
     tooLarge: (instance, envelope) => channels.tooLarge(instance, envelope),
     set: (instance, timer, alarm, ticks) => {
       const fires = Effect.gen(function*() {

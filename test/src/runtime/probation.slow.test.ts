@@ -50,7 +50,7 @@ describe.each<[string, RunnableSystem]>([
   })
 })
 
-it("in three-phase commit, a restart announces an abort only once the coordinator has accepted the log", async () => {
+it("in three-phase commit, a restart announces no abort from a log that the coordinator has not accepted", async () => {
   const { count, isolated, run, start, stop } = await tcpNodes(threePhaseCommit({ ...options, network: lossless }))
   isolated.add("p1")
   const p2 = await start("p2", voting())
