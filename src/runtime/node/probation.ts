@@ -20,10 +20,11 @@ export const awaitedWitness = (
   peers: ReadonlyArray<string>,
   known: ReadonlyMap<string, Stamp>,
   { acceptsLoss, mayBeReplaced }: Tolerance,
-  { usesSockets }: Transport["Service"],
+  { ask, usesSockets }: Transport["Service"],
 ): Witness | undefined => {
   // Only TCP reports a consent, so the wait might never end on another transport.
-  if (witness === undefined || usesSockets !== true || acceptsLoss || mayBeReplaced) return undefined
+  const reportsConsent = usesSockets === true && ask !== undefined
+  if (witness === undefined || !reportsConsent || acceptsLoss || mayBeReplaced) return undefined
   return peers.includes(witness.name) && !known.has(witness.name) ? witness : undefined
 }
 
@@ -34,6 +35,9 @@ export class Probation {
   readonly #ended = Deferred.makeUnsafe<void>()
   /** Completes when the probation ends. */
   readonly ended: Effect.Effect<void> = Deferred.await(this.#ended)
+  readonly #addressed = Deferred.makeUnsafe<void>()
+  /** Completes when a message of the witness waits for the probation to end. The witness is then up. */
+  readonly addressed: Effect.Effect<void> = Deferred.await(this.#addressed)
 
   constructor(witness: Witness | undefined) {
     this.#witness = witness
@@ -47,6 +51,14 @@ export class Probation {
   /** Whether this peer has yet to accept the log. */
   awaits(peer: string): boolean {
     return this.#witness?.name === peer
+  }
+
+  /**
+   * Waits until a message of this peer may be delivered. The witness's messages wait for its acceptance, so that no
+   * instance votes yes while the requests of other instances block their channels.
+   */
+  clearance(from: string): Effect.Effect<void> {
+    return this.awaits(from) ? Effect.andThen(Deferred.succeed(this.#addressed, undefined), this.ended) : Effect.void
   }
 
   /** Notes that a peer has no objection to the log. */

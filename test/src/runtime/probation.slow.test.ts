@@ -73,6 +73,18 @@ it("in three-phase commit, a restart announces no abort from a log that the coor
   expect(await run(decisionOf(uncertain, "t1"))).toBe("aborted")
 })
 
+it("a participant votes only once the coordinator has accepted its log, and loses no request meanwhile", async () => {
+  const { count, run, start, unintroduced } = await tcpNodes(twoPhaseCommit({ ...options, network: lossy }))
+  unintroduced.add("p1")
+  const p1 = await start("p1", voting())
+  await run((await start("coordinator", patient)).begin("t1"))
+  await until(() => count("arrivals", "coordinator", "p1") > 0)
+  expect([count("frames", "coordinator", "p1"), await run(p1.state("t1"))]).toEqual([0, undefined])
+
+  unintroduced.clear()
+  await run(p1.until(({ vote }) => vote === "yes", "t1"))
+})
+
 describe("a participant that has not voted tells its peer to abort while the coordinator is down", () => {
   const system = twoPhaseCommit({ ...options, network: lossy })
 
