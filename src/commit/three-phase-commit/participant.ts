@@ -239,6 +239,7 @@ export const threePhaseParticipant = (
     name: coordinator,
     requests: ["PreCommit", "FallBack", "TakeOver", "DecisionRequest"],
     announcements: ["Abort"],
+    isSynchronous: true,
     hasMet: ({ vote }) => vote === "yes",
   })
   // An added participant has not voted, so it would abort a committed transaction, and tell a peer that recovers.

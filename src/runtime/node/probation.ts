@@ -54,11 +54,12 @@ export class Probation {
   }
 
   /**
-   * Waits until a message of this peer may be delivered. The witness's messages wait for its acceptance, so that no
-   * instance votes yes while the requests of other instances block their channels.
+   * Waits until a message of this peer may be delivered. In a synchronous protocol, the witness's messages wait for its
+   * acceptance, so that no instance votes yes while the requests of other instances block their channels.
    */
   clearance(from: string): Effect.Effect<void> {
-    return this.awaits(from) ? Effect.andThen(Deferred.succeed(this.#addressed, undefined), this.ended) : Effect.void
+    if (!this.awaits(from) || this.#witness?.isSynchronous !== true) return Effect.void
+    return Effect.andThen(Deferred.succeed(this.#addressed, undefined), this.ended)
   }
 
   /** Notes that a peer has no objection to the log. */

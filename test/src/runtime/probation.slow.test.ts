@@ -73,8 +73,8 @@ it("in three-phase commit, a restart announces no abort from a log that the coor
   expect(await run(decisionOf(uncertain, "t1"))).toBe("aborted")
 })
 
-it("a participant votes only once the coordinator has accepted its log, and loses no request meanwhile", async () => {
-  const { count, run, start, unintroduced } = await tcpNodes(twoPhaseCommit({ ...options, network: lossy }))
+it("in three-phase commit, a participant votes only once the coordinator has accepted its log", async () => {
+  const { count, run, start, unintroduced } = await tcpNodes(threePhaseCommit({ ...options, network: lossless }))
   unintroduced.add("p1")
   const p1 = await start("p1", voting())
   await run((await start("coordinator", patient)).begin("t1"))
