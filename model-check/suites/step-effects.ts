@@ -48,6 +48,14 @@ export const isChanged = ({ after, before, process }: StepDetails, field?: strin
   return valueIn(after) !== valueIn(before)
 }
 
+/** Whether a step restarts a timer of its process that was running, so that it fires later. */
+export const isPostponed = ({ after, before, process }: Transition, timer: string): boolean => {
+  const [running, set] = [before, after].map(({ timers = [] }) =>
+    [...timers].find((one) => one.process === process && one.timer === timer)
+  )
+  return set?.at > running?.at
+}
+
 /** Whether a step changes the state of its process or a timer, or sends a message. */
 const hasEffect = (step: StepDetails): boolean =>
   isChanged(step) || encode(step.after.timers ?? []) !== encode(step.before.timers ?? []) || sentIn(step).length > 0

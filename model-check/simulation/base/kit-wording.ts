@@ -20,6 +20,6 @@ export interface KitWording {
   readonly connection: string
   /** Whether a timer that neither the user's code nor a package has set is the kit's own, and is not reported. */
   readonly hidesOwnTimers: boolean
-  /** Whether the ticks of `setInterval` are not reported, whoever has set it. */
+  /** Whether the ticks of every `setInterval`, including the user's, are left out of the report. */
   readonly hidesIntervals?: boolean
 }
