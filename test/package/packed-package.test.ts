@@ -118,7 +118,7 @@ describe("the packed package", () => {
   it("contains only the build, its types, the sources and the documentation", () => {
     const superfluous = files.filter((file) =>
       !/^(LICENSE|(model-check\/)?README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json)$/.test(file) &&
-      !/^docs\/(internals\/)?[\w-]+\.(md|png|schema\.json)$/.test(file) &&
+      !/^docs\/(internals\/|protocols\/)?[\w-]+\.(md|png|py|schema\.json)$/.test(file) &&
       !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js)$/.test(file)
     )
     expect(superfluous).toEqual([])

@@ -14,10 +14,8 @@ export const python = (
   edit?: Edit,
 ): Array<string> => ["python3", "-c", edit ? source.replace(...edit) : source]
 
-const guide = readFileSync(new URL("../../../../docs/conformance-clusters.md", import.meta.url), "utf8")
-
 /** The example of the guide. */
-export const SYNCING_PAXOS = /```python.*\n([^]*?)```/.exec(guide)![1]
+export const SYNCING_PAXOS = readFileSync(new URL("../../../../docs/paxos.py", import.meta.url), "utf8")
 
 /** The same with `save` in place of `write` and `sync`, as in earlier releases. */
 export const PAXOS = SYNCING_PAXOS.replaceAll(/(def |self\.|"type": ")write/g, "$1save")
