@@ -36,7 +36,7 @@ export class Probation {
   /** Completes when the probation ends. */
   readonly ended: Effect.Effect<void> = Deferred.await(this.#ended)
   readonly #addressed = Deferred.makeUnsafe<void>()
-  /** Completes when a message of the witness waits for the probation to end. The witness is then up. */
+  /** Completes when a message of the witness arrives during the probation. The witness is then up. */
   readonly addressed: Effect.Effect<void> = Deferred.await(this.#addressed)
 
   constructor(witness: Witness | undefined) {
@@ -58,8 +58,9 @@ export class Probation {
    * acceptance, so that no instance votes yes while the requests of other instances block their channels.
    */
   clearance(from: string): Effect.Effect<void> {
-    if (!this.awaits(from) || this.#witness?.isSynchronous !== true) return Effect.void
-    return Effect.andThen(Deferred.succeed(this.#addressed, undefined), this.ended)
+    if (!this.awaits(from)) return Effect.void
+    const wait = this.#witness?.isSynchronous ? this.ended : Effect.void
+    return Effect.andThen(Deferred.succeed(this.#addressed, undefined), wait)
   }
 
   /** Notes that a peer has no objection to the log. */
