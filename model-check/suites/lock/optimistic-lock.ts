@@ -20,7 +20,7 @@ import { type OptimisticComparison, optimisticLock } from "../../../src/lock/ind
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { amended, configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
 import { fuzzed, holds, reduced, reducedFor, violated } from "../rows.ts"
@@ -158,6 +158,9 @@ export const optimisticLockSuite: Suite = suite({
     }),
     holds("undisturbed-in-the-end-2", "Contention eventually ends", {
       constants: { ...twice, updates: [1, 1] }, model: competing(false),
+    }),
+    holds("all-succeed-2", "Two clients with two attempts each; one crashes, and no message is lost", {
+      constants: twice, model: modelWith(amended(clientCrashes, { isSymmetric: false }), termination, progress),
     }),
     reducedFor("all-succeed-6", "Six clients with six attempts each; one crashes, and no message is lost", {
       constants: contended, model: modelWith(clientCrashes, progress), checks: "allSucceed",
