@@ -56,6 +56,7 @@ export class Probation {
   /**
    * Waits until a message of this peer may be delivered. In a synchronous protocol, the witness's messages wait for its
    * acceptance, so that no instance votes yes while the requests of other instances block their channels.
+   * A message of the witness also completes {@link addressed}.
    */
   clearance(from: string): Effect.Effect<void> {
     if (!this.awaits(from)) return Effect.void

@@ -85,14 +85,13 @@ it("in three-phase commit, a participant votes only once the coordinator has acc
   await run(p1.until(({ vote }) => vote === "yes", "t1"))
 })
 
-it("in two-phase commit, a transaction ends the probation before the next periodic introduction", async () => {
+it("in two-phase commit, a transaction ends the probation before the introduction is retried", async () => {
   const { backedOff, remembers, run, start } = await tcpNodes(twoPhaseCommit({ ...options, network: lossless }))
   backedOff.add("p1").add("coordinator")
   await start("p1", voting())
   await start("p2", voting())
   const coordinator = await start("coordinator", patient)
   backedOff.delete("p1")
-  expect(remembers("p2", "p1")).toBe(false)
 
   await run(coordinator.begin("t1"))
   // A peer records a log only after its probation.

@@ -201,7 +201,10 @@ describe("the report of a shipped row", () => {
     ["service/saga/cannot-be-undone", /order1 requests the compensation of/],
     ["service/circuit-breaker/sabotage-reported-twice", /c1 reports the failure again/],
     ["service/circuit-breaker/sabotage-timeout-postponed", /5 .*call of c1\.\n[^]*7 .*and restarts the timer/],
-    ["service/idempotency-key/sabotage-work-postponed", /starts the request of c1, and restarts the timer/],
+    [
+      "service/idempotency-key/sabotage-work-postponed",
+      /key of c1\. It starts that request, and restarts the running timer/,
+    ],
     ["service/deadline/way-not-counted", /one tick more[^]*waits for 4 ticks[^]*with 3 ticks left/],
     // It tells calls and orders apart, and a receiver behind a broken link receives nothing.
     ["service/circuit-breaker/sabotage-late-answer-counts", /call of c2 times out[^]*call of c1 succeeds/],
