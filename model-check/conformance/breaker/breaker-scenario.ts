@@ -41,6 +41,8 @@ interface Outage {
   readonly steps: ReadonlyArray<Step>
   /** The response to the probes that are in flight when the service recovers. */
   readonly last: Response | "lost"
+  /** Whether the calls after the recovery are less than a cool-down apart. Otherwise, their intervals grow. */
+  readonly isSteady: boolean
 }
 
 interface Workload {
@@ -64,6 +66,9 @@ const MAX_VOLUME = 10_000
 /** The concurrent calls with which it does so. */
 const VOLUME_BURST = 100
 
+/** The most calls that steady traffic takes. If a short cool-down would need more, the intervals grow instead. */
+const MAX_STEADY_CALLS = 10_000
+
 /** A backoff may make a cool-down this many times as long as the whole execution before it. */
 const MAX_BACKOFF = 10
 
@@ -78,6 +83,7 @@ const workloadsOf = (
     old: fc.nat(without.includes("late") ? 0 : MAX_OLD_CALLS),
     steps: fc.array(fc.constantFrom(...STEPS), { maxLength: 12, size: "max" }),
     last: fc.constantFrom<Outage["last"]>(...harmless, "fails", ...lost),
+    isSteady: fc.boolean(),
   })
   return fc.record({
     start: fc.array(fc.tuple(fc.integer({ min: 1, max: 10 }), fc.constantFrom(...harmless)), { maxLength: 3 }),
@@ -115,7 +121,7 @@ class Driver {
   async run({ outages, start }: Workload): Promise<void> {
     const breaker = this.#breaker
     for (const [count, response] of start) await breaker.call(count, response)
-    for (const { last, old, steps } of outages) {
+    for (const { isSteady, last, old, steps } of outages) {
       if (old > 0) await breaker.call(old)
       breaker.goDown()
       await this.#failUntilOpen()
@@ -124,7 +130,7 @@ class Driver {
         await this.#take(step)
         if (breaker.inFlight.length > 0) this.#reach("probe")
       }
-      await this.#recover(last)
+      await this.#recover(last, isSteady)
     }
     // A call whose response is lost may wait forever, since some breakers only send another probe.
     if (breaker.pending > this.#lost) await sleep(this.#timeout)
@@ -206,7 +212,7 @@ class Driver {
     )
   }
 
-  async #recover(last: Outage["last"]): Promise<void> {
+  async #recover(last: Outage["last"], isSteady: boolean): Promise<void> {
     const breaker = this.#breaker
     const world = this.#world
     const { coolDown } = this.#policy
@@ -222,6 +228,9 @@ class Driver {
 
     const since = world.now
     const allowed = this.#timeout + MAX_BACKOFF * Math.max(coolDown, since)
+    // A breaker that restarts its cool-down at each rejected call closes only in a gap of the traffic.
+    const interval = coolDown / 2
+    const leavesNoGap = isSteady && allowed / interval <= MAX_STEADY_CALLS
     for (let quick = QUICK_CALLS;;) {
       // Only a burst that stays in flight shows that the breaker no longer limits its probes.
       await this.#drain()
@@ -236,7 +245,7 @@ class Driver {
           `the service has been healthy for ${waited} ms, but the breaker still holds calls back`,
         )
       }
-      await sleep(Math.max(coolDown, waited / 2))
+      await sleep(leavesNoGap ? interval : Math.max(coolDown, waited / 2))
     }
   }
 

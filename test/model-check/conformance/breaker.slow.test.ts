@@ -76,6 +76,11 @@ describe("checkBreaker", () => {
     expect(report).toMatch(/^checkBreaker: forwards is violated[^]*throws Error: no action/)
   })
 
+  it("finds a breaker that closes only in a gap of the traffic", async () => {
+    const subject = windowed(PLAIN, "restarts its cool-down whenever it holds a call back")
+    expect((await checkBreaker(subject, { effort })).property).toBe("recovers")
+  })
+
   it("loses no response with without: lost", async () => {
     const subject = { ...windowed(PLAIN), abandonsCalls: true }
     expect((await checkBreaker(subject)).property).toBe("recovers")
@@ -88,7 +93,7 @@ describe("checkBreaker", () => {
   })
 
   it("replays a token of 0.17.0", async () => {
-    const replay = "checkBreaker//10::5:3:6vk4bv::qkv79y.0.5.1.3.3:ezp9es"
+    const replay = "checkBreaker//10::5:3:6vk4bv::qkv79y.7.4.4.4:ezp9es"
     const { report } = await breakers[0].check("closes after the success of an old call", { replay })
     expect(report).toMatch(
       /^checkBreaker: rests is violated[^]*6 ms {2}request 1 succeeds\n +7 ms {2}request 6 reaches/,

@@ -38,6 +38,7 @@ const BUGS = {
   "keeps the slot of a probe with an ignored error": "recovers",
   "keeps the slot of a probe that times out": "recovers",
   "stays open after the failure of an old call": "recovers",
+  "restarts its cool-down whenever it holds a call back": "recovers",
   "never ends the calls that it holds back": "progress",
 }
 
@@ -102,6 +103,7 @@ export const windowed = (policy: Policy, bug?: keyof typeof BUGS): BreakerSubjec
       return async () => {
         if (state.name === "open" && Date.now() >= openUntil) state = stateOf("half-open")
         if (state.name === "open" || state.inFlight >= slots) {
+          if (bug === "restarts its cool-down whenever it holds a call back") openUntil = Date.now() + rest
           if (bug === "never ends the calls that it holds back") await new Promise(() => {})
           throw new Error("the breaker is open")
         }
