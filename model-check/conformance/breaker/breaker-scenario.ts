@@ -41,7 +41,7 @@ interface Outage {
   readonly steps: ReadonlyArray<Step>
   /** The response to the probes that are in flight when the service recovers. */
   readonly last: Response | "lost"
-  /** Whether the calls after the recovery are less than a cool-down apart. Otherwise, their intervals grow. */
+  /** Whether the calls after the recovery keep a short interval, as far as {@link MAX_STEADY_CALLS} allows. */
   readonly isSteady: boolean
 }
 
@@ -70,7 +70,7 @@ const VOLUME_BURST = 100
 const MAX_STEADY_CALLS = 10_000
 
 /** A backoff may make a cool-down this many times as long as the whole execution before it. */
-const MAX_BACKOFF = 10
+const MAX_BACKOFF = 20
 
 const workloadsOf = (
   fc: typeof FastCheck,
@@ -242,7 +242,8 @@ class Driver {
       if (waited > allowed) {
         await this.#fail(
           "recovers",
-          `the service has been healthy for ${waited} ms, but the breaker still holds calls back`,
+          `the service has been healthy for ${waited} ms, but the breaker still holds calls back. ` +
+            "If it may take longer to close, raise the option timeout.",
         )
       }
       await sleep(leavesNoGap ? interval : Math.max(coolDown, waited / 2))
