@@ -15,14 +15,14 @@ export const proveCommand = Command.make(
       Argument.variadic(),
     ),
     json: toggle("json", "Print the results as JSON"),
-    seed: Flag.Int("seed").pipe(Flag.withDescription("The solver's random seed (default: 0)"), Flag.withDefault(0)),
+    seed: Flag.Int("seed").pipe(Flag.withDescription("The solver's random seed"), Flag.withDefault(0)),
     effort: Flag.Finite("effort").pipe(
-      Flag.withDescription("A factor on the solver's limits on work (default: 1)"),
+      Flag.withDescription("A factor on the solver's limits on work"),
       Flag.withDefault(1),
     ),
     maxStates: Flag.Int("max-states").pipe(
       Flag.withDescription(
-        "How many states to explore in search of a real violation, also before the verdict proved (default: 10000)",
+        "How many states to explore in search of a real violation, also before the verdict proved",
       ),
       Flag.withDefault(10_000),
     ),
