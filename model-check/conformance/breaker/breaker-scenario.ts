@@ -243,7 +243,7 @@ class Driver {
         await this.#fail(
           "recovers",
           `the service has been healthy for ${waited} ms, but the breaker still holds calls back. ` +
-            "If it may take longer to close, raise the option timeout.",
+            "If it needs longer to close, raise the kit's option timeout.",
         )
       }
       await sleep(leavesNoGap ? interval : Math.max(coolDown, waited / 2))
