@@ -95,7 +95,7 @@ it("in two-phase commit, a transaction ends the probation before the introductio
 
   await run(coordinator.begin("t1"))
   // A peer records a log only after its probation.
-  await until(() => remembers("p2", "p1"))
+  await expect(until(() => remembers("p2", "p1"))).resolves.toBe(true)
 })
 
 describe("a participant that has not voted tells its peer to abort while the coordinator is down", () => {
