@@ -24,12 +24,13 @@ const withoutWitnesses = (model: AnyModel): AnyModel =>
 const configurations = suites.flatMap((suite) =>
   suite.configurations.flatMap(({ constants, expected, model, name }) =>
     expected.verdict === "holds" && expected.fuzz !== undefined
-      ? [{ name: `${suite.name}/${name}`, own: expected.fuzz, model: withoutWitnesses(model(constants)) }]
+      ? [[`${suite.name}/${name}`, expected.fuzz, withoutWitnesses(model(constants))] as const]
       : []
   )
 )
 
-describe.each(configurations)("no walk violates a property of $name", ({ model, own }) => {
+// Vitest would shorten a `$name`, and `-t` could then not select its row.
+describe.each(configurations)("no walk violates a property of %s", (_, own, model) => {
   const direct = obstacleToDirectWalks(model) === undefined ? ["profiles", "rounds"] as const : []
   const schedulers = ["swarm", "uniform", ...direct] as const
 

@@ -129,9 +129,11 @@ export const snapshotDuties: ServerDuties = {
       response.isMissing === (response.offset <= received.offset)
   },
   continuesTransfer: whileLeading((outcome, earlier) => {
-    const { before, received, self } = outcome
+    const { after, before, received, self } = outcome
     if (received?._tag !== "ChunkReceived" || responderIn(outcome) === undefined) return true
     const { from, isMissing, lastIncludedIndex, offset } = received
+    // Even a stale report can end a learner's round. The leader then sends the new configuration, which is no response.
+    if (membersOf(after).includes(from) && !membersOf(before).includes(from)) return true
     const transfer = earlier.transfers?.[from] ?? { lastIncludedIndex, offset: 0 }
     const [response] = responsesIn(outcome)
     const isStale = lastIncludedIndex <= earlier.matchIndex[from] || lastIncludedIndex < transfer.lastIncludedIndex
