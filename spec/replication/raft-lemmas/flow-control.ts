@@ -166,10 +166,14 @@ export const flowDuties = ({ batchesInFlight }: DutyOptions): ServerDuties => ({
     const { from, index } = response
     return index < earlier.nextIndex[from] - 1 || !isProbing(later, from) || needsSnapshot(outcome.after, later, from)
   }),
-  fillsItsWindow: whileLeading(({ after, before, self }, earlier, later) =>
+  fillsItsWindow: whileLeading(({ after, before, received, self }, earlier, later) =>
     earlier === later && before.log === after.log || followersOf(after, self).every((name) => {
+      // The response that shows a learner to be behind may also promote it, which appends an entry.
+      const reportsGap = received?.from === name &&
+        (received._tag === "ChunkReceived" || (received._tag === "Appended" && !received.success))
+      const { behind = [] } = reportsGap ? later : earlier
       const hasRoom = later.matchIndex[name] > earlier.matchIndex[name] ||
-        (lastIndex(after) > lastIndex(before) && earlier.behind?.includes(name) !== true)
+        (lastIndex(after) > lastIndex(before) && !behind.includes(name))
       return !hasRoom || lastSentTo(after, later, name) === lastIndex(after) || needsSnapshot(after, later, name) ||
         inFlightTo(after, later, name).filter((index) => index >= later.nextIndex[name]).length >= batchesInFlight
     })
