@@ -44,7 +44,9 @@ describe("a learner that has caught up may be promoted", () => {
       appended("s2", true, 2),
       appended("s4", false, 2),
     )
+    expect(outcome.before.role.learner.server).toBe("s4")
     expect(outcome.after.log.at(-1).members).toEqual(["s1", "s2", "s4"])
+    expect(outcome.sent.filter(({ to }) => to === "s4")).toMatchObject([{ entries: [] }])
     expect(flowDuties({ batchesInFlight: 8 } as any)["fillsItsWindow"](outcome)).toBe(true)
   })
 })
