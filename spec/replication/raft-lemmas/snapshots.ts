@@ -84,7 +84,7 @@ const textOf = (server: Server, index: number): string => {
  * | `assemblesChunks` | a follower appends exactly the next chunk, and keeps its chunks until a later snapshot, term or timeout |
  * | `reportsOwnChunks` | the offset that a follower reports is the length of the data that it has of that snapshot, and of no other |
  * | `reportsMissingChunks` | a follower responds to every chunk but those of a superseded snapshot, and says after a heartbeat whether a chunk is missing |
- * | `continuesTransfer` | a leader sends the chunk at each new offset that a follower reports, and reacts once to the reports of a missing one |
+ * | `continuesTransfer` | a leader sends the chunk at each new offset that a follower reports, and reacts once to the reports of a missing one; a report that promotes a learner is exempt |
  */
 export const snapshotDuties: ServerDuties = {
   snapshotsWhatItApplied: ({ after, before, received }) => {
