@@ -7,7 +7,7 @@ import { Effect, Option, Stream } from "effect"
 import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import type { CheckFailed } from "../report/outcome/check-failed.ts"
-import { type CheckOptions, startCheck } from "./check.ts"
+import { type CheckOptions, WholeCheck } from "./check.ts"
 
 /**
  * Checks a model as {@link check} does, and emits the progress after each time slice. The last element is the report,
@@ -31,12 +31,14 @@ export const checkStream = <M extends AnyModel>(
   model: M,
   options: Omit<CheckOptions, "onProgress"> = {},
 ): Stream.Stream<Progress | Report<PlainStateOf<M>>, CheckFailed> =>
-  Stream.unwrap(
-    Effect.map(startCheck(model, options), ({ advance, conclude, end, search }) =>
-      Stream.paginate(undefined, () =>
-        Effect.gen(function*() {
-          const isOver = yield* advance
-          const element = isOver ? (yield* conclude) as Report<PlainStateOf<M>> : search.progress()
-          return [[element], isOver ? Option.none() : Option.some(undefined)] as const
-        })).pipe(Stream.ensuring(end))),
-  )
+  Stream.suspend(() => {
+    const whole = new WholeCheck(model, options)
+    const next = Effect.map(whole.step(), (report) => {
+      const element = report as Report<PlainStateOf<M>> | undefined ?? whole.progress
+      return [
+        element === undefined ? [] : [element],
+        report === undefined ? Option.some(undefined) : Option.none(),
+      ] as const
+    })
+    return Stream.paginate(undefined, () => next).pipe(Stream.ensuring(whole.end()))
+  })

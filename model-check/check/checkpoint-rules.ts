@@ -19,7 +19,8 @@ import { modelUnder, SEARCHED_AGAIN } from "../engine/checkpoint/stored-rules.ts
 import type { Search } from "../engine/explore/search.ts"
 import type { Remark } from "../engine/report.ts"
 import { AUDITED } from "../engine/thresholds.ts"
-import type { CheckOptions } from "./options.ts"
+import { isEdited, storedIdentityOf } from "../engine/transfer/identity.ts"
+import { type CheckOptions, engineOptions } from "./options.ts"
 import { searchOf, SINGLE_THREAD } from "./phase-search.ts"
 import { type Phase, planRules } from "./plan.ts"
 
@@ -51,11 +52,12 @@ const passesAudit = (phase: Phase, options: CheckOptions): boolean => {
  */
 export const rulesOf = (model: AnyModel, options: CheckOptions, audited = AUDITED): string | undefined => {
   if (options.checkpoint === undefined) return undefined
-  const { folder } = options.checkpoint
+  const { folder, given } = options.checkpoint
   return planRules(model, options, {
     identity: readIdentity(folder),
     audited,
     isSetAside: () => isSetAside(folder),
+    isEdited: (stored) => isEdited(stored, storedIdentityOf(model, engineOptions(options), given, stored)),
     hadAnyCheckpoint: () => hadAnyCheckpoint(folder),
     headers: () => ({ full: latestHeaders(folder), safety: latestHeaders(safetyFolderIn(folder)) }),
     passesAudit,
@@ -68,7 +70,7 @@ export const rulesReport = (
 ): { readonly applied: AppliedRules; readonly remarks: ReadonlyArray<Remark> } => {
   const applied = rulesIn(modelUnder(model, rules))
   if (rules === SEARCHED_AGAIN) {
-    const text = "an earlier release wrote the checkpoint, and may have taken steps that this model does not take, " +
+    const text = "an earlier release wrote the checkpoint, and the model or its protocol has changed since, " +
       `so the search started again; the old files are in the subfolder ${SET_ASIDE}`
     return { applied: { ...applied, ...correctionsIn(model) }, remarks: [{ kind: "model", text }] }
   }

@@ -91,3 +91,13 @@ export const withRemarks = (report: Report, ...remarks: ReadonlyArray<Remark>): 
   ...report,
   ...remarkFields([...report.typedRemarks ?? [], ...remarks]),
 })
+
+/** The remark of a search that has not expanded the states that meet all goals. Reports compare it by identity. */
+export const STOPPED_AT_GOALS: Remark = {
+  kind: "reduction",
+  text: "the reduced search stopped wherever all goals were met, so it would miss an error in a later step",
+}
+
+/** Whether a search has ended its paths at the goals, and no other has taken all the later steps. */
+export const lacksLaterSteps = ({ typedRemarks }: Pick<Report, "typedRemarks">): boolean =>
+  typedRemarks?.includes(STOPPED_AT_GOALS) === true

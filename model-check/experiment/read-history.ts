@@ -4,6 +4,7 @@
  * @module
  */
 import { readFileSync } from "node:fs"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { EventTimes, type OrderOptions } from "../oracle/formats/event-times.ts"
 import { extraFields, flattened } from "../oracle/formats/extra-fields.ts"
 import { eventValidator } from "../oracle/formats/json-lines.ts"
@@ -110,9 +111,9 @@ export const readHistory = <Operation = any, Result = any>(
   path: string,
   options: OrderOptions = {},
 ): ReadHistory<Operation, Result> => {
-  const times = new EventTimes(options)
+  const times = new EventTimes(knownOptions("readHistory", options, ["order"]))
   const { events, torn } = eventsIn(path, times)
   const byLines = operationsOf<Operation, Result>(events)
   const timed = times.end(byLines)
-  return { operations: timed === undefined ? byLines : withNumbers(timed) as typeof byLines, torn }
+  return { operations: timed === undefined ? times.marked(byLines) : withNumbers(timed) as typeof byLines, torn }
 }

@@ -69,7 +69,8 @@ const validated = <A>(validate: () => A): Effect.Effect<A, ProofFailed> =>
 
 /**
  * Starts a thread with a solver, and returns the function that proves on it, one proof at a time and none after a
- * failure. Closing the scope ends the thread.
+ * failure. Its callback receives a counterexample to induction while the search for a real violation still runs.
+ * Closing the scope ends the thread.
  *
  * @param loader - see {@link Job.loader}.
  */
@@ -90,9 +91,16 @@ export const startProver = Effect.fnUntraced(function*(options: ProveOptions, lo
     ),
     (worker) => Effect.promise(() => worker.terminate()),
   )
-  return Effect.fnUntraced(function*(proof: Proof): Effect.fn.Return<ProofResult, ProofFailed> {
+  return Effect.fnUntraced(function*(
+    proof: Proof,
+    onPreliminary?: (result: ProofResult) => void,
+  ): Effect.fn.Return<ProofResult, ProofFailed> {
     worker.postMessage(yield* validated(() => taskOf(proof)))
-    const report = yield* Queue.take(reports)
+    let report = yield* Queue.take(reports)
+    while ("preliminary" in report) {
+      onPreliminary?.(report.preliminary)
+      report = yield* Queue.take(reports)
+    }
     if ("failure" in report) return yield* new ProofFailed({ reason: `${proof.name}: ${report.failure}` })
     if (report.behaviour === undefined || report.behaviour === behaviourOf(proof)) return report.result
     return yield* new ProofFailed({

@@ -95,7 +95,7 @@ export interface Counterexample {
   readonly step?: Occurrence
   /** The state after the step, computed by the real handler. */
   readonly after?: Snapshot
-  /** Whether the statement can really be violated. */
+  /** Whether the statement can really be violated. Absent if that search was interrupted, or ended with an error. */
   readonly reachability?: Reachability
   /** The error that ended the search for a real violation, such as a dependence on insertion order. */
   readonly searchError?: string
@@ -146,8 +146,8 @@ export type ProofVerdict =
   | {
     /** The solver reached its limit on work, and found no counterexample. */
     readonly verdict: "unknown"
-    /** The obligations that remain. */
-    readonly open: ReadonlyArray<Pick<Counterexample, "statement" | "handler">>
+    /** The obligations that remain: that a statement is preserved, or that a failure is impossible. */
+    readonly open: ReadonlyArray<Pick<Counterexample, "statement" | "handler" | "failure">>
   }
   | ProofRefusal & {
     /** The code is outside the subset that can be translated, or the proof is vacuous. */

@@ -98,8 +98,9 @@ const contradictionLines = ({ before }: Counterexample): Lines =>
   paragraph(before === undefined ? CONTRADICTION : `${CONTRADICTION} ${ADD_LEMMA}`)
 
 const counterexampleLines = (
-  { after, before, failure, handler, reachability, searchError, statement, step, values }: Counterexample,
+  counterexample: Counterexample,
 ): Lines => {
+  const { after, before, failure, handler, reachability, searchError, statement, step, values } = counterexample
   if (before === undefined && after === undefined && reachability !== undefined) {
     return [
       `not-inductive: ${statement} is false in a small instance`,
@@ -113,6 +114,8 @@ const counterexampleLines = (
   const [title, state] = before === undefined
     ? ["The initial state", after]
     : ["A state in which all invariants hold", before]
+  const isInterrupted = statement !== undefined && before !== undefined &&
+    (reachability ?? searchError ?? counterexample.contradictsSolver) === undefined
   return [
     ...paragraph(
       `not-inductive: ${failure === undefined ? `${statement} is false ${where}` : `${failing}: ${failure.reason}`}`,
@@ -124,9 +127,18 @@ const counterexampleLines = (
       ...step && before && after ? ["It changes:", ...indented(changeLines(before, after))] : [],
       ...reachability === undefined ? [] : reachabilityLines(statement!, reachability),
       ...searchError === undefined ? [] : paragraph(`The model checker stops with an error: ${searchError}`),
+      ...isInterrupted ? paragraph(`The search for a real violation was interrupted. ${ADD_LEMMA}`) : [],
     ]),
   ]
 }
+
+const obligationLines = (
+  { failure, handler = "the start", statement }: Pick<Counterexample, "statement" | "handler" | "failure">,
+): Lines =>
+  statement !== undefined ? [`${statement} after "${handler}"`] : [
+    ...paragraph(`the absence of a failure in "${handler}"${failure === undefined ? "" : `: ${failure.reason}`}`),
+    ...indented(sourceLines(failure?.source)),
+  ]
 
 const verdictLines = (result: ProofResult): Lines => {
   switch (result.verdict) {
@@ -155,9 +167,7 @@ const verdictLines = (result: ProofResult): Lines => {
     case "unknown":
       return [
         "unknown: the solver found neither a proof nor a counterexample for",
-        ...indented(
-          result.open.map(({ handler = "the start", statement = "no failure" }) => `${statement} after "${handler}"`),
-        ),
+        ...indented(result.open.flatMap(obligationLines)),
         "Raise the effort, try another seed, or split the lemma into simpler ones. It may also be false, with more than 5 names.",
         "In a proof with hints, it may need an invariant that they do not name.",
       ]

@@ -23,8 +23,12 @@ export interface Task {
   readonly serial: Serial | undefined
 }
 
-/** One for each task; nothing follows a failure. Rejected code may be impure, so it is not sampled. */
+/**
+ * One result or failure for each task; nothing follows a failure. Rejected code may be impure, so it is not sampled.
+ * A `preliminary` result may come first.
+ */
 export type Report =
+  | { readonly preliminary: ProofResult }
   | { readonly result: ProofResult; readonly behaviour: string | undefined }
   | { readonly failure: string }
 
@@ -63,7 +67,7 @@ try {
       )
     }
     solver ??= await startSolver()
-    const result = await decide(proof, solver, options)
+    const result = await decide(proof, solver, options, true, (preliminary) => report({ preliminary }))
     report({ result, behaviour: result.verdict === "refused" ? undefined : behaviourOf(proof) })
   }
 } catch (error) {

@@ -204,7 +204,6 @@ export const progressWithLeader = (
  *
  * const definition = { quorums: majority(["s1", "s2"]), rounds: [1, 0] }
  * const service = multiPaxos({
- *   profile: "full",
  *   ...definition,
  *   object: counter,
  *   operations: ["increment"],

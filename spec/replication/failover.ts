@@ -16,6 +16,8 @@ import type {
   State,
   StateOf,
 } from "../../src/index.ts"
+import { validateFlags } from "../../src/model/validation/flags.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import type { failoverManager, failoverServer } from "../../src/replication/index.ts"
 import type { TimerVariables } from "../timer-discipline.ts"
 import { leads, type PrimaryBackupVariables } from "./primary-backup.ts"
@@ -78,9 +80,11 @@ export const failoverProperties = (
 export const mayTakeOver = (
   { always }: Pick<Language<PrimaryBackupVariables>, "always">,
   servers: ReadonlyArray<string>,
-  { restarts = true, views = "manager" }: { readonly restarts?: boolean; readonly views?: string } = {},
-): Always =>
-  always({ server: servers }, (s, { server }) => {
+  options: { readonly restarts?: boolean; readonly views?: string } = {},
+): Always => {
+  const { restarts = true, views = "manager" } = knownOptions("mayTakeOver", options, ["restarts", "views"])
+  validateFlags(options, ["restarts"])
+  return always({ server: servers }, (s, { server }) => {
     const { sessions } = s.state[server] as Server
     if (s.status[server] !== "up" || !lastView(s, views).complete.includes(server)) return true
     if (sessions === null) return restarts
@@ -88,6 +92,7 @@ export const mayTakeOver = (
       (sessions.answers[client]?.sequence ?? sessions.expiry?.upTo ?? 0) >= completed.length
     )
   })
+}
 
 /**
  * In a terminal state, every running server may be promoted: no failure permanently reduces the number of copies.

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { copyJson } from "../../src/history/json-copy.ts"
 import { type Always, defer, encode, type Language, type State } from "../../src/index.ts"
 import type { SagaStep } from "../../src/service/index.ts"
 import { dataOf, hasReported, type Sagas, type SagaVariables, type ServiceData } from "./saga.ts"
@@ -16,7 +17,7 @@ const runAlone = (
   [step, ...others]: ReadonlyArray<SagaStep>,
 ): ServiceData | undefined => {
   if (step === undefined) return data
-  const value = step.does(data[step.service], saga)
+  const value = step.does(copyJson(data[step.service]), saga)
   return value === undefined || value === defer ? undefined : runAlone({ ...data, [step.service]: value }, saga, others)
 }
 

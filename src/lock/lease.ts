@@ -10,6 +10,7 @@
  * @module
  */
 import { Data } from "effect"
+import { knownOptions } from "../model/validation/options.ts"
 import { range } from "../model/variables/domain.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
 import { wholeTicks } from "../system/process/ticks.ts"
@@ -101,6 +102,7 @@ export const minLease = (term: number, clock: Clock): number => {
  * ```
  */
 export const validateLease = (lease: Lease, clock: Clock): Lease => {
+  knownOptions("a lease", lease, ["term", "lease", "mayOverlap"])
   wholeTicks("the term of a lease", lease.term, 1)
   wholeTicks("a lease", lease.lease, 1)
   const least = minLease(lease.term, clock)

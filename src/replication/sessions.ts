@@ -120,7 +120,8 @@ export const isApplied = ({ answers, expiry }: Sessions, { client, sequence }: R
 /**
  * Applies a request, unless it is a duplicate or may belong to an expired session. An operation that throws leaves the
  * object unchanged, and its result is `{ _tag: "OperationFailed", error }`. So does one that returns anything but JSON,
- * or nests its result more than 998 levels deep, or the state more than 2,000. `apply` receives a copy of the operation.
+ * or nests its result more than 998 levels deep, or the state more than 2,000. `apply` may change the state and
+ * the operation in place, which leaves the originals as they are.
  *
  * @example
  * ```ts

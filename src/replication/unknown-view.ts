@@ -4,10 +4,5 @@
  * @module
  */
 
-/**
- * A `Join` or a `Request` with this view number only asks for `NewView`.
- *
- * @remarks Processes of release 0.6.0 ignore it as outdated, whereas they would disconnect the sender of a new kind of
- *   message.
- */
+/** A `Join` or a `Request` with this view number only asks for `NewView`. */
 export const UNKNOWN_VIEW = -1

@@ -114,8 +114,8 @@ const assertBounded = (message: unknown): void => {
 }
 
 /**
- * Reads and writes the messages that a process understands. A message is a JSON object, as in all releases, unless that
- * would change it. Then it is a string of {@link losslessCodec}, which older releases reject.
+ * Reads and writes the messages that a process understands. A message is a JSON object, unless that would change it.
+ * Then it is a string of {@link losslessCodec}.
  */
 export const messagesOf = ({ messages }: AnyProcess) => {
   const json = Schema.toCodecJson(messages as Schema.Codec<Tagged>)

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { copyJson } from "../history/json-copy.ts"
 import { tryCallback } from "../model/caught-error.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
@@ -217,7 +218,7 @@ export const fallibleService = (definition: {
           _tag: "Answer",
           caller,
           id,
-          result: returnedJson("answer", answer(request)),
+          result: returnedJson("answer", answer(copyJson(request))),
         })
         return next(state, send(from, state.isWell ? tryCallback("answer", answered, failed) : failed()))
       },

@@ -25,7 +25,10 @@ export const importFrom = (folder: string): void => {
       if (!context.parentURL?.startsWith(`${here}test/`)) return next(specifier, context)
       const [, source] = /^\.\.\/\.\.\/(.*)\.ts$/.exec(specifier) ?? []
       if (source !== undefined) return next(`${there}dist/${source}.js`, context)
-      return next(specifier, specifier === "effect" ? { ...context, parentURL: `${there}package.json` } : context)
+      return next(
+        specifier,
+        /^effect(?:$|\/)/.test(specifier) ? { ...context, parentURL: `${there}package.json` } : context,
+      )
     },
   })
 }

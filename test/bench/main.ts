@@ -8,6 +8,7 @@ import { join } from "node:path"
 
 const BENCHMARKS = [
   "application",
+  "apply",
   "checker",
   "commit",
   "conformance",

@@ -6,9 +6,11 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { gunzipSync } from "node:zlib"
 import { describe, expect, it, onTestFinished } from "vitest"
+import { SET_ASIDE } from "../../model-check/engine/checkpoint/checkpoint-folder.ts"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
 import { deployedModel } from "../../model-check/oracle/traces/logged-model.ts"
 import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
+import { explainTrace } from "../../model-check/oracle/traces/trace-explanation.ts"
 import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
@@ -83,9 +85,13 @@ it.each(rowsOf("configurations.jsonl.gz"))("a run of $name in $suite replays wit
 })
 
 it.each(["configurations.jsonl.gz", "duelling-leaders.jsonl.gz"].flatMap(rowsOf))(
-  "a run of $name in $suite is consistent",
+  "a run of $name in $suite is consistent, unless it lacks a safeguard",
   ({ name, suite, trace }) => {
-    expect(new Oracle(shippedModel(suite, name)).judge(eventsOf(trace)).verdict).toBe("consistent")
+    const model = shippedModel(suite, name)
+    const verdict = new Oracle(model).judge(eventsOf(trace))
+    const lacksSafeguard = suite === "lock/leader-election" && name === "crashes-2"
+    expect(verdict.verdict).toBe(lacksSafeguard ? "inconsistent" : "consistent")
+    expect(explainTrace(model, verdict).includes("drainsAfterRestart: false")).toBe(lacksSafeguard)
   },
 )
 
@@ -103,7 +109,7 @@ it.each(rowsOf("counts.jsonl"))("a checkpoint of $name resumes, twice", async ({
   const folder = copyOf(name)
   await checked(holding[name], { maxDepth: maxDepth - 1, checkpoint: { folder } })
   const { distinct, generated } = await checked(holding[name], { maxDepth, checkpoint: { folder } })
-  expect(readdirSync(folder)).not.toContain("before-0.11.0")
+  expect(readdirSync(folder)).not.toContain(SET_ASIDE)
   expect({ distinct, generated }).toEqual(counts)
 })
 

@@ -27,9 +27,12 @@ describe.each(lines.map((line) => JSON.parse(line)))("a correct run of $name", (
     expect({ difference, release }).toEqual({ release: "0.10.0" })
   })
 
-  it("is consistent with them", () => {
+  it("is consistent with them, unless they lack a safeguard", () => {
     const events = trace.steps.slice(1).map(({ action, parameters, state }: any) => ({ action, parameters, state }))
-    expect(new Oracle(model).judge(events)).toMatchObject({ verdict: "consistent", release: "0.10.0" })
+    const corrections = [{ of: "abdClient", description: expect.stringContaining("isSoleWriter: true") }]
+    expect(new Oracle(model).judge(events)).toMatchObject(
+      name === "abd" ? { verdict: "inconsistent", corrections } : { verdict: "consistent", release: "0.10.0" },
+    )
   })
 
   it("opens in the explorer", () => {

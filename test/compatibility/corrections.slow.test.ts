@@ -6,6 +6,7 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, it } from "vitest"
 import { rulesOf } from "../../model-check/check/checkpoint-rules.ts"
+import { SET_ASIDE } from "../../model-check/engine/checkpoint/checkpoint-folder.ts"
 import { SEARCHED_AGAIN } from "../../model-check/engine/checkpoint/stored-rules.ts"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
 import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
@@ -55,7 +56,7 @@ describe("a checkpoint of a corrected protocol", () => {
   const expectKept = (folder: string): void => {
     for (const file of ["search.json", "run-1/0.states"]) {
       const original = readFileSync(join(project, "checkpoints/wrong-step", file))
-      expect(readFileSync(join(folder, "before-0.11.0", file))).toEqual(original)
+      expect(readFileSync(join(folder, SET_ASIDE, file))).toEqual(original)
     }
   }
   const optionsFor = (folder: string) => ({ memory: 2 ** 28, checkpoint: { folder } })
@@ -71,8 +72,8 @@ describe("a checkpoint of a corrected protocol", () => {
 
   it("completes a migration that a crash has interrupted", () => {
     const folder = copyOf("wrong-step")
-    mkdirSync(join(folder, "before-0.11.0"))
-    renameSync(join(folder, "run-1"), join(folder, "before-0.11.0/run-1"))
+    mkdirSync(join(folder, SET_ASIDE))
+    renameSync(join(folder, "run-1"), join(folder, SET_ASIDE, "run-1"))
     expect(touchstone("resume", folder)).toMatchObject({ verdict: "violated" })
     expectKept(folder)
   })
@@ -81,7 +82,7 @@ describe("a checkpoint of a corrected protocol", () => {
     const folder = copyOf("wrong-step")
     const { error } = touchstone("check", "corrected.mjs/proposals", "--checkpoint", folder)
     expect(JSON.stringify(error)).toContain("the seed changed from 5 to 0")
-    expect(existsSync(join(folder, "before-0.11.0"))).toBe(false)
+    expect(existsSync(join(folder, SET_ASIDE))).toBe(false)
   })
 
   it("is left alone while another process uses it", () => {

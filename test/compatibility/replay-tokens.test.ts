@@ -10,7 +10,7 @@ interface Stored {
   readonly notes: ReadonlyArray<string>
 }
 
-const stored = ["0.4.0", "0.7.0"].flatMap((release) =>
+const stored = ["0.4.0", "0.7.0", "0.18.0"].flatMap((release) =>
   readFileSync(new URL(`${release}/replay-tokens.jsonl`, import.meta.url), "utf8").trim().split("\n")
     .map((line) => ({ release, ...JSON.parse(line) as Stored }))
 )
@@ -26,7 +26,10 @@ it.each(stored)(
       noted = []
       return scenarios[scenario]((text) => void noted.push(text))(world)
     }, { replay })
-    expect(result).toMatchObject({ verdict: "violated", violation: { kind }, replay })
+    // The fibers of 0.4.0 took turns, so a search finds their violation.
+    const isStale = release === "0.4.0" && scenario === "fibers"
+    const token = isStale ? { warnings: [{ kind: "staleToken" }] } : { replay }
+    expect(result).toMatchObject({ verdict: "violated", violation: { kind }, ...token })
     expect(noted).toEqual(notes)
   },
 )

@@ -3,7 +3,7 @@
  * that ends with its first step that the profile `full` does not allow.
  */
 import { Effect } from "effect"
-import { readFileSync } from "node:fs"
+import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, it } from "vitest"
@@ -16,6 +16,10 @@ import { releasedProject } from "./project.ts"
 
 const project = releasedProject("0.5.0")
 const read = (file: string) => readFileSync(join(project, file), "utf8").trim()
+// The upgrade steps of 0.19.0.
+const upgraded = read("services.mjs").replace(", obsolete: true", "")
+  .replaceAll(/(?<=const (?:shared|paxos) = \{)/g, ` ...requests !== "unbounded" && { profile: "core" },`)
+writeFileSync(join(project, "services.mjs"), upgraded)
 const { services } = await import(pathToFileURL(join(project, "services.mjs")).href)
 const [bounded, deployed] = [services(2), services("unbounded")]
 const traces = read("traces.jsonl").split("\n").map((line) => JSON.parse(line))

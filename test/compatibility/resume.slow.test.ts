@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process"
-import { appendFileSync, renameSync } from "node:fs"
+import { appendFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
+import { SET_ASIDE } from "../../model-check/engine/checkpoint/checkpoint-folder.ts"
 import { env, root } from "../model-check/touchstone.ts"
 import { RELEASED, releasedProject } from "./project.ts"
 
@@ -46,4 +47,43 @@ it.each([
   ["primary-backup", { verdict: "holds", distinct: 1_372, generated: 3_485, depth: 21 }],
 ])("resumes a system that 0.4.0 started: %s", (name, result) => {
   expect(touchstoneIn(later, "resume", join("checkpoints", name))).toMatchObject(result)
+})
+
+describe("a checkpoint of 0.18.0 whose model had to be edited for the upgrade", () => {
+  const upgraded = () => {
+    const folder = releasedProject("0.18.0")
+    const file = join(folder, "former-names.mjs")
+    writeFileSync(file, readFileSync(file, "utf8").replace(/^ +obsolete: .*\n/m, "").replace("alike:", "symmetric:"))
+    return { file, folder }
+  }
+
+  it.each([
+    ["safe", { verdict: "holds" }, upgraded()],
+    ["live", { verdict: "violated" }, upgraded()],
+  ])("is searched again with its options, and keeps its files: %s", (name, result, { file, folder }) => {
+    const checkpoint = join("checkpoints", name)
+    const oldFiles = readdirSync(join(folder, checkpoint), { recursive: true })
+    const again = touchstoneIn(folder, "resume", checkpoint, "--max-depth", "2")
+    expect(again.depth).toBe(2)
+    expect(JSON.stringify(again.remarks)).toContain(`the old files are in the subfolder ${SET_ASIDE}`)
+    expect(readdirSync(join(folder, checkpoint, SET_ASIDE), { recursive: true })).toEqual(oldFiles)
+    expect(touchstoneIn(folder, "resume", checkpoint)).toMatchObject(result)
+
+    appendFileSync(file, "// edited again\n")
+    expect(touchstoneIn(folder, "resume", checkpoint).stderr).toContain("the file former-names.mjs has changed")
+  })
+
+  const { folder } = upgraded()
+
+  it("is still rejected by a search with other options", () => {
+    const { stderr } = touchstoneIn(folder, "check", "./former-names.mjs/safe", "--checkpoint", "checkpoints/safe")
+    expect(stderr).toContain("the seed changed from 7 to 0")
+    expect(readdirSync(join(folder, "checkpoints/safe"))).not.toContain(SET_ASIDE)
+  })
+})
+
+const previous = releasedProject("0.18.0")
+
+it("resumes a shipped configuration that declared obsolete messages in 0.18.0", () => {
+  expect(touchstoneIn(previous, "resume", "checkpoints/chain", "--max-depth", "1").depth).toBe(4)
 })

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import * as kits from "../../model-check/conformance/index.ts"
 
-/** A violation that 0.7.0 found, with the virtual time of each line of its schedule. */
+/** A violation that a release found, with the virtual time of each line of its schedule. */
 interface Stored {
   readonly subject: string
   readonly replay: string
@@ -15,11 +15,29 @@ const subjects: Record<string, (given: typeof kits, options: kits.KitOptions) =>
   await import(
     new URL("0.7.0/store-kits.mjs", import.meta.url).href
   )
-const stored = readFileSync(new URL("0.7.0/store-kit-tokens.jsonl", import.meta.url), "utf8").trim().split("\n")
-  .map((line): Stored => JSON.parse(line))
+const storedBy = (release: string): ReadonlyArray<Stored> =>
+  readFileSync(new URL(`${release}/store-kit-tokens.jsonl`, import.meta.url), "utf8").trim().split("\n")
+    .map((line) => JSON.parse(line))
 
-it.each(stored)("a kit's token of 0.7.0 replays its schedule: $subject", async ({ replay, subject, ...expected }) => {
-  const { property, report } = await subjects[subject](kits, { replay })
+const replayed = async (subject: string, token: string) => {
+  const { property, replay, report } = await subjects[subject](kits, { replay: token })
   const times = report.match(/^ +\d+ ms/gm)!.map((time) => parseInt(time))
-  expect({ property, workload: report.split("\n")[1], times }).toEqual(expected)
+  return { subject, replay, property, workload: report.split("\n")[1], times }
+}
+
+it.each(storedBy("0.18.0"))("a kit's token of 0.18.0 replays its schedule: $subject", async (stored) => {
+  expect(await replayed(stored.subject, stored.replay)).toEqual(stored)
+})
+
+/**
+ * Reports now hide the kit's own timers, so only the instants are the same. And after a crash, the kit asks for the lock
+ * at other times.
+ */
+const instantsOf = (times: ReadonlyArray<number>, property: string): ReadonlySet<number> =>
+  new Set(property === "progress" ? times.slice(0, 1) : times)
+
+it.each(storedBy("0.7.0"))("a kit's token of 0.7.0 replays its schedule: $subject", async ({ times, ...stored }) => {
+  const result = await replayed(stored.subject, stored.replay)
+  expect(result).toMatchObject(stored)
+  expect(instantsOf(result.times, stored.property)).toEqual(instantsOf(times, stored.property))
 })

@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
+import { SET_ASIDE } from "../../model-check/engine/checkpoint/checkpoint-folder.ts"
 import { CheckResult } from "../../model-check/report/reporters/result-schema.ts"
 import { isSuite } from "../../model-check/suite-definition/suite.ts"
 import * as twoPhaseCommit from "../../model-check/suites/commit/two-phase-commit.ts"
@@ -43,23 +44,30 @@ describe("a checkpoint of 0.3.0", () => {
     expect(await together(Infinity)).toMatchObject([RELEASED.lossy, RELEASED.lossy])
   })
 
-  it.each(
-    [
-      ["workers", "s.done[w] < 3", "s.done[w] <= 2", "the action work has changed"],
-      [
-        "lossy",
-        "Pong: (state) => next({ count: state.count + 1 })",
-        "Pong: (state) => next(state)",
-        "behaves differently",
-      ],
-    ] as const,
-  )("rejects an edited model, and stays usable: %s", async (name, from, to, reason) => {
+  const editedCopy = async (name: "workers" | "lossy", from: string, to: string) => {
     const checkpoint = { folder: join(project, `edited-${name}`) }
     cpSync(join(import.meta.dirname, "0.3.0/checkpoints", name), checkpoint.folder, { recursive: true })
     writeFileSync(join(project, `${name}.mjs`), textOf("models.mjs").replace(from, to))
-    const edited = (await imported(`${name}.mjs`))[name] as AnyModel
-    await expect(Effect.runPromise(check(edited, { checkpoint }))).rejects.toThrow(reason)
-    expect(await Effect.runPromise(check(examples[name], { checkpoint }))).toMatchObject(RELEASED[name])
+    return { checkpoint, edited: (await imported(`${name}.mjs`))[name] as AnyModel }
+  }
+
+  it("is searched again for an edited model, and its files are kept", async () => {
+    const { checkpoint, edited } = await editedCopy("workers", "s.done[w] < 3", "s.done[w] <= 2")
+    const first = await Effect.runPromise(check(edited, { checkpoint, maxDepth: 1 }))
+    expect(first).toMatchObject({
+      distinct: 1,
+      remarks: [expect.stringContaining("the search started again")],
+    })
+    expect(await Effect.runPromise(check(edited, { checkpoint }))).toMatchObject(RELEASED.workers)
+    const kept = { folder: join(checkpoint.folder, SET_ASIDE) }
+    expect((await Effect.runPromise(check(examples.workers, { checkpoint: kept, maxDepth: 1 }))).distinct).toBe(19)
+  })
+
+  it("rejects a handler that behaves differently, whose text its format lacks, and stays usable", async () => {
+    const pong = "Pong: (state) => next({ count: state.count + 1 })"
+    const { checkpoint, edited } = await editedCopy("lossy", pong, "Pong: (state) => next(state)")
+    await expect(Effect.runPromise(check(edited, { checkpoint }))).rejects.toThrow("behaves differently")
+    expect(await Effect.runPromise(check(examples.lossy, { checkpoint }))).toMatchObject(RELEASED.lossy)
   })
 })
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { setTimeout as sleep } from "node:timers/promises"
 import { Pool } from "pg"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { checkOutbox, checkSaga, type OutboxSubject, type Publish } from "../../model-check/conformance/index.ts"
@@ -24,8 +25,11 @@ beforeAll(async () => {
 })
 afterAll(() => used.disposeAsync())
 
-const transaction = async (body: (query: (text: string, values?: Array<unknown>) => Promise<any>) => Promise<void>) => {
-  const client = await pool.connect()
+const transaction = async (
+  db: Pool,
+  body: (query: (text: string, values?: Array<unknown>) => Promise<any>) => Promise<void>,
+) => {
+  const client = await db.connect()
   try {
     await client.query("begin")
     await body((text, values) => client.query(text, values))
@@ -42,17 +46,17 @@ const outbox: Omit<OutboxSubject<Pool>, "relay"> = {
     await pool.query("delete from orders; delete from outbox; select setval('outbox_id_seq', 1, false)")
     return pool
   },
-  service: () => (order) =>
-    transaction(async (query) => {
+  service: (db) => (order) =>
+    transaction(db, async (query) => {
       await query("insert into orders values ($1)", [order])
       await query("insert into outbox (payload) values ($1)", [order])
     }),
-  committed: async () => (await pool.query("select id from orders order by id")).rows.map(({ id }) => id),
+  committed: async (db) => (await db.query("select id from orders order by id")).rows.map(({ id }) => id),
 }
 
 describe("an outbox", () => {
-  const relay = (_: Pool, publish: Publish) => () =>
-    transaction(async (query) => {
+  const relay = (db: Pool, publish: Publish) => () =>
+    transaction(db, async (query) => {
       const { rows } = await query("select * from outbox where not sent order by id limit 50 for update skip locked")
       for (const { id, payload } of rows) {
         await publish(payload)
@@ -62,6 +66,35 @@ describe("an outbox", () => {
 
   it("passes with two relays that lock the unsent rows", async () => {
     expect((await checkOutbox({ ...outbox, relay, relays: 2 }, { effort })).report).toMatch(/^checkOutbox passed/)
+  })
+
+  it("is incomplete if the service keeps its connection after one of its orders", async () => {
+    const { verdict, warnings } = await checkOutbox({
+      ...outbox,
+      relays: 1,
+      relay,
+      service: (db) => async (order) => {
+        const client = await db.connect()
+        await client.query("with placed as (insert into orders values ($1)) insert into outbox (payload) values ($1)", [
+          order,
+        ])
+        if (order !== "a2") client.release()
+      },
+    }, { effort: 0.05, without: ["lost", "late", "crash"] })
+    expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["incomplete", ["leakedConnection"]])
+  })
+
+  it("does not take the connection of a running poll for a leak", async () => {
+    const { report } = await checkOutbox({
+      ...outbox,
+      relays: 1,
+      // The relay limits its rate: it waits after each event, but for the first.
+      relay: (db, publish) => {
+        let sent = 0
+        return relay(db, (order) => publish(order).then(() => sent++ > 0 ? sleep(10) : undefined))
+      },
+    }, { effort: 0.02, without: ["lost", "late", "crash"] })
+    expect(report).toMatch(/^checkOutbox passed/)
   })
 
   it("violates noLeakedSession if its transaction goes through pool.query", async () => {
@@ -101,6 +134,7 @@ describe("an outbox", () => {
 
   it("passes if its events are stamped by a default", async () => {
     const { verdict, warnings } = await checkOutbox({
+      relays: 1,
       store: () => pool.query("delete from schedule").then(() => pool),
       service: (db) => (order) => db.query("insert into schedule (payload) values ($1)", [order]),
       relay: (db, publish) => async () => {
@@ -119,6 +153,25 @@ describe("an outbox", () => {
 })
 
 describe("a saga", () => {
+  it("is incomplete if it keeps its connection when a step is rejected", async () => {
+    const { verdict, warnings } = await checkSaga({
+      store: () => pool,
+      orchestrator: (db, steps) => ({
+        async run(id) {
+          const client = await db.connect()
+          for (const [at, step] of steps.entries()) {
+            if (await step.execute(id)) continue
+            for (const done of steps.slice(0, at).toReversed()) await done.compensate(id)
+            return false
+          }
+          client.release()
+          return true
+        },
+      }),
+    }, { effort: 0.05, without: ["lost", "late", "crash"] })
+    expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["incomplete", ["leakedConnection"]])
+  })
+
   it.each([["before", "passed", undefined], ["after", "violated", "progress"]])(
     "that logs %s each step has the verdict %s",
     async (when, expected, violated) => {

@@ -7,16 +7,11 @@
 import { Effect } from "effect"
 import { isModelError, type ModelError } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
-import { type CheckOptions, startCheck } from "../../check/check.ts"
+import { type CheckOptions, WholeCheck } from "../../check/check.ts"
 import { confirmedError } from "../../check/confirmed-error.ts"
-import { laterStepsOf, withLaterSteps } from "../../check/later-steps.ts"
 import { localOptions } from "../../check/plan.ts"
-import { collectGarbage } from "../../check/process-memory.ts"
 import type { Report } from "../../engine/report.ts"
 import type { CheckFailed } from "../../report/outcome/check-failed.ts"
-
-/** A check that runs one time slice at a time. */
-export type StartedCheck = Effect.Success<ReturnType<typeof startCheck>>
 
 /** Why the reduced search has ended before the plain one, without a verdict. */
 export type Dropped = "memory" | "inconclusive"
@@ -43,31 +38,35 @@ export class ReducedSearch {
   hasFailed = false
 
   readonly #model: AnyModel
-  readonly #options: CheckOptions
-  readonly #listener: ReducedListener
+  readonly #check: WholeCheck
   readonly #cancellation = new AbortController()
   /** The errors of the latest time slice, which may come from states that cannot occur. */
   readonly #suspects: Array<ModelError> = []
-  /** The model whose check takes the later steps, once all properties hold. `results` then changes no more. */
-  #laterSteps: AnyModel | undefined
-  #started: StartedCheck | undefined
+  #isProved = false
 
   constructor(model: AnyModel, options: CheckOptions, listener: ReducedListener) {
     this.#model = model
-    this.#listener = listener
-    this.#options = {
+    const reducing: CheckOptions = {
       ...localOptions(options),
       ...listener.onCall && { onCall: listener.onCall },
       reduceAll: true,
       signal: AbortSignal.any([this.#cancellation.signal, ...options.signal ? [options.signal] : []]),
       onSuspectedError: (error) => this.#suspects.push(error),
-      onProgress: ({ distinct }, report) => listener.onProgress(this.#record(report), distinct),
+      onProgress: ({ distinct }, report) => listener.onProgress(this.results = report(), distinct),
     }
+    // Even if a safety phase has taken the later steps, it has not called the goals there, as the plain search would.
+    this.#check = new WholeCheck(model, reducing, (report) => {
+      this.results = report
+      this.#isProved = true
+      listener.onProved()
+      return true
+    })
   }
 
   /** Runs one time slice, and returns the ending once there is one. */
   turn(): Effect.Effect<Ending | undefined> {
-    return this.#slice().pipe(
+    return this.#check.step().pipe(
+      Effect.tapError(() => this.release()),
       Effect.map((report) => report && this.#endingOf(report)),
       Effect.catch((failed) => Effect.succeed(this.#endingAfter(failed))),
       Effect.map((ending) => ending?._tag === "Decided" ? ending : this.#confirmed() ?? ending),
@@ -84,50 +83,26 @@ export class ReducedSearch {
     return Effect.gen({ self: this }, function*() {
       this.#cancellation.abort()
       const hasVerdicts = this.results?.properties.some(({ verdict }) => verdict !== "incomplete") === true
-      if (!hasVerdicts || this.#laterSteps !== undefined) return
-      while (this.#started !== undefined && (yield* this.turn()) === undefined);
+      if (!hasVerdicts) return
+      while (!this.#isProved && this.#check.progress !== undefined && (yield* this.turn()) === undefined);
     })
   }
 
   /** Leaves the memory of the search to the garbage collector. */
   release(): Effect.Effect<void> {
-    return Effect.suspend(() => {
-      const end = this.#started?.end ?? Effect.void
-      this.#started = undefined
-      return end
-    })
+    return this.#check.end()
   }
 
-  /** Returns the report of the current check once that is over. */
-  #slice(): Effect.Effect<Report | undefined, CheckFailed> {
-    return Effect.gen({ self: this }, function*() {
-      // The memory of the first check must not count against the second.
-      if (this.#started === undefined && this.#laterSteps !== undefined) collectGarbage()
-      const { advance, conclude } = this.#started ??= yield* startCheck(this.#laterSteps ?? this.#model, this.#options)
-      return (yield* advance) ? yield* Effect.ensuring(conclude, this.release()) : undefined
-    }).pipe(Effect.tapError(() => this.release()))
-  }
-
-  #record(report: () => Report): Report {
-    if (this.#laterSteps === undefined) this.results = report()
-    return this.results!
-  }
-
-  #endingOf(report: Report): Ending | undefined {
-    const results = this.#record(() => report)
+  #endingOf(report: Report): Ending {
+    this.results = report
     const { stopped, verdict } = report
     if (stopped === "memory") return { _tag: "Dropped", why: "memory" }
     const isComplete = (stopped === undefined || stopped === "violation") && verdict !== "incomplete"
-    if (!isComplete) return { _tag: "Dropped", why: "inconclusive" }
-    if (this.#laterSteps !== undefined) return { _tag: "Decided", report: withLaterSteps(results, report) }
-    this.#laterSteps = verdict === "holds" ? laterStepsOf(this.#model) : undefined
-    if (this.#laterSteps === undefined) return { _tag: "Decided", report }
-    this.#listener.onProved()
-    return undefined
+    return isComplete ? { _tag: "Decided", report } : { _tag: "Dropped", why: "inconclusive" }
   }
 
   #endingAfter({ reason, report }: CheckFailed): Ending {
-    this.#record(() => report)
+    if (!this.#isProved) this.results = report
     if (isModelError(reason)) this.#suspects.push(reason)
     this.hasFailed = reason._tag !== "MemoryTooSmall"
     return { _tag: "Dropped", why: this.hasFailed ? "inconclusive" : "memory" }

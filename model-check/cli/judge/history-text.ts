@@ -13,7 +13,7 @@ import { readText } from "./recorded-file.ts"
 /** A reader of histories, or of transactions. */
 interface Reader<A> {
   readonly readText: (piece: string) => void
-  readonly end: (flags: JudgeFlags) => A
+  readonly end: (options: Pick<JudgeFlags, "allowEmpty">) => A
   readonly lines: ReadonlyArray<number>
 }
 
@@ -50,7 +50,11 @@ export const readHistoryText = Effect.fnUntraced(function*<R extends Reader<unkn
     if (prefix.length < PREFIX_LENGTH) prefix += piece
     reader.readText(piece)
   }
-  const recorded = yield* readText(file, { read, end: () => reader.end(flags) }, format !== "jepsen-log").pipe(
+  const recorded = yield* readText(
+    file,
+    { read, end: () => reader.end({ allowEmpty: flags.allowEmpty }) },
+    format !== "jepsen-log",
+  ).pipe(
     Effect.mapError((failure) => {
       if (reader.lines.length > 0) return failure
       const better = (["jepsen", "jepsen-log"] as const).find((other) =>

@@ -33,8 +33,10 @@ export const currentLog = (): Log => {
 const MAX_ERRORS = 3
 
 const WARNINGS = {
-  deadlock: "PostgreSQL aborted a statement to end a deadlock. Take the locks in the same order everywhere.",
-  duplicateEvent: "an event was published twice. If relays compete, let them lock their rows (FOR UPDATE SKIP LOCKED).",
+  deadlock: "PostgreSQL aborted a statement to end a deadlock. That violates no property, since a call may fail and " +
+    "be retried. To avoid it, take the locks in the same order everywhere.",
+  duplicateEvent: "an event was published twice. That violates no property, since delivery is at least once. If " +
+    "relays compete, let them lock their rows (FOR UPDATE SKIP LOCKED).",
 }
 
 const messageOf = (error: unknown): string =>

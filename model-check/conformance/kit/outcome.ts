@@ -26,15 +26,19 @@ export type Outcome<A> =
 
 const CALLEE = "the implementation"
 
-/** Redis has no error codes. These messages are about a failed Lua script or a malformed command. */
-const REDIS_MISTAKE = /^(ERR (.*user_script:\d|syntax error|wrong number of arguments|unknown command)|WRONGTYPE )/
+/** Redis has no error codes. These messages are about a malformed command or Lua script. */
+const REDIS_MALFORMED =
+  /^ERR (syntax error|wrong number of arguments|unknown command|Error compiling script|.*nonexistent global variable)/
+
+/** A script may also fail on purpose, and a key of the wrong type may be the user's data. */
+const REDIS_SUSPECT = /^(ERR .*user_script:\d|WRONGTYPE )/
 
 /** The SQLSTATEs of a syntax error, and of an undefined column, table or function. */
-const SQL_MISTAKES: ReadonlySet<unknown> = new Set(["42601", "42703", "42P01", "42883"])
+const SQL_MALFORMED: ReadonlySet<unknown> = new Set(["42601", "42703", "42P01", "42883"])
 
-/** Whether a server has rejected the text of a script, command or statement. */
-const isServerSideMistake = (error: unknown): boolean =>
-  isError(error) && (REDIS_MISTAKE.test(error.message) || SQL_MISTAKES.has(Reflect.get(error, "code")))
+/** Whether a server has rejected the text of a script, command or statement. No method refuses in that way. */
+export const isMalformed = (error: unknown): boolean =>
+  isError(error) && (REDIS_MALFORMED.test(error.message) || SQL_MALFORMED.has(Reflect.get(error, "code")))
 
 /**
  * Calls a method, and waits for its promise or runs its Effect. Fibers switch only where they wait: preempting them
@@ -52,7 +56,7 @@ export const attempt = async <A>(call: () => Async<A>): Promise<Outcome<A>> => {
     network?.answered(CALLEE, isProgrammingError(error) ? { error } : undefined)
     currentLog().errors.push(error)
     const outcome = { ok: false, error } as const
-    if (isServerSideMistake(error)) {
+    if (isMalformed(error) || (isError(error) && REDIS_SUSPECT.test(error.message))) {
       network?.warn({ kind: "programmingError", target: CALLEE, message: `${CALLEE} ${described(outcome)}`, error })
     }
     return outcome

@@ -73,10 +73,10 @@ const IN_PROCESS = "The lock never calls its store, and the kit's clients are se
   "({ withLock: (section) => mutex.runExclusive(section) }) }."
 
 /** The limit of a kit whose subject may have `sharedClient`. */
-export const sharingLimit = (sharing: Sharing | undefined): string =>
-  sharing === "client"
-    ? "Callers share a client only in executions without faults."
-    : "Each caller has a client of its own; if callers share one, add sharedClient: true."
+export const sharingLimit = (sharedClient: boolean | undefined): string =>
+  sharedClient === false
+    ? "Each caller has a client of its own, as sharedClient: false declares."
+    : "Callers share a client only in executions without faults."
 
 /** The name of the client at a position in a plan. */
 export const clientName = (index: number): string => String.fromCodePoint(0x61 + index)
@@ -122,7 +122,7 @@ const labelOf = <Plan>(kit: ClientKit<string, Plan>, workload: Workload<Plan>): 
 const searchWorkloads = async <Plan>(
   kit: ClientKit<string, Plan>,
   run: KitRun<string>,
-  { effort, seed, without }: KitSettings,
+  { effort, seed, strictFact, without }: KitSettings,
 ): Promise<KitResult> => {
   const fc = await loadFastCheck(kit.name)
   const search = (workload: Workload<Plan>, steps: number, options: SimulationOptions): Promise<SimulationResult> => {
@@ -136,11 +136,14 @@ const searchWorkloads = async <Plan>(
   }
   const isTolerated = (fault: KitFault): boolean => kit.faults.includes(fault) && !without.includes(fault)
   const applies = (workload: Workload<Plan>): boolean => faultsOf(workload).every(isTolerated)
-  const fixed = kit.fixed.filter(applies)
+  // `sharedClient` changes no other workload, and the first search has passed those.
+  const isOnlyShared = strictFact === "sharedClient"
+  const all = kit.fixed.filter(({ plan }) => !isOnlyShared || Object(plan).sharing === "client")
+  const fixed = all.filter(applies)
 
   const open = new Set(fixed)
   for (const [pass, [kind, budget]] of PASSES.entries()) {
-    let left = effort * budget * Math.min(kit.fixed.length, MAX_SHARES)
+    let left = effort * budget * Math.min(all.length, MAX_SHARES)
     let weights = open.values().reduce((sum, { isExtra, weight = 1 }) => isExtra ? sum : sum + weight, 0)
     for (const workload of open) {
       const { isExtra, weight = 1 } = workload
@@ -155,6 +158,9 @@ const searchWorkloads = async <Plan>(
       left -= Math.min(share, result.steps)
     }
   }
+  const success = open.size === 0 ? "holds" : "passed"
+  const searched = `${fixed.length} fixed (${fixed.length - open.size} in all schedules)`
+  if (isOnlyShared) return run.finish(success, searched)
 
   const faults = [undefined, ...kit.faults, ZOMBIE_REQUEST].filter((fault = []) => [fault].flat().every(isTolerated))
   const workloads = fc.record({ plan: kit.generated(fc), fault: fc.constantFrom(...faults) })
@@ -179,10 +185,7 @@ const searchWorkloads = async <Plan>(
     const result = await search(workload, steps, { search: "exhaustive" })
     if (result.violation !== undefined) return run.violated(result, labelOf(kit, workload))
   }
-  return run.finish(
-    open.size === 0 ? "holds" : "passed",
-    `${fixed.length} fixed (${fixed.length - open.size} in all schedules), and a sample of ${generated} generated`,
-  )
+  return run.finish(success, `${searched}, and a sample of ${generated} generated`)
 }
 
 const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>, token: string): Promise<KitResult> =>
@@ -206,7 +209,9 @@ const runWithControls = async <Case extends string, Plan>(
     "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
     ...hasKnownClient ? [`On this server, the budget is ${100 * share} % of that in memory.`] : [],
   ]
-  const run = new KitRun<string>({ ...kit, limits, fixedLimits }, settings)
+  // The workloads in which callers share a client have no faults.
+  const faults = settings.strictFact === "sharedClient" ? [] : kit.faults
+  const run = new KitRun<string>({ ...kit, faults, limits, fixedLimits }, settings)
   const search = settings.replay === undefined
     ? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })
     : replayWorkload(kit, run, settings.replay)

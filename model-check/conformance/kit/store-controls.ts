@@ -9,7 +9,7 @@ import { SimulationError, type SimulationResult } from "../../simulation/index.t
 import { explore } from "../../simulation/simulate.ts"
 import { type KitScenario, SEARCH_LIMITS } from "./kit.ts"
 import { RESET } from "./remedies.ts"
-import type { KitResult } from "./result.ts"
+import { isSuccess, type KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 
 /** The plain schedule of a workload, without faults. */
@@ -125,17 +125,17 @@ export class StoreControls {
     const report =
       `${this.#kit} is incomplete: a client waits in vain, but the server's clock may be the cause. ${cause}\n` +
       `If it is not, this is the violation:\n${result.report}`
-    return { ...rest, verdict: "incomplete", report }
+    return { ...rest, verdict: "incomplete", isSuspect: true, report }
   }
 
   /** Turns a pass into `incomplete` if only a control has had a violation, as code may that initialises itself once. */
   #withFailedControl(result: KitResult): KitResult {
-    if (this.#failed === undefined || (result.verdict !== "holds" && result.verdict !== "passed")) return result
+    if (this.#failed === undefined || !isSuccess(result)) return result
     const report = `${this.#kit} is incomplete: its first workload failed, and passed when it ran again.\n` +
       `${
         scheduleOf(this.#failed)
       }\nEither the implementation fails on its first use, or the store had old data.\n${RESET}`
-    return { ...result, verdict: "incomplete", report }
+    return { ...result, verdict: "incomplete", isSuspect: true, report }
   }
 
   /**

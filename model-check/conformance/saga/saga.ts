@@ -9,6 +9,7 @@ import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { Peer } from "../../simulation/cluster/node.ts"
 import type { World } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
+import { withOpenFacts } from "../kit/open-facts.ts"
 import { type KitOptions, type KitSettings, settingsOf, STORE_FAULTS } from "../kit/options.ts"
 import { type Async, attempt, described } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
@@ -147,6 +148,7 @@ async (world, reach) => {
       if (isComplete || wasRejected || services.isDisturbed) continue
       world.fail("nonTriviality", `${shown(id)} does not complete${lastError && `; ${lastError}`}`)
     }
+    connector.leaks.check(world.now)
     world.stop()
   }
 
@@ -241,6 +243,41 @@ const workloadsOf = ({ pivot, steps }: SagaShape): ServiceWorkloads<Plan> => {
   }
 }
 
+const NAME = "checkSaga"
+
+const runSaga = async (subject: SagaSubject<any, any>, settings: KitSettings): Promise<KitResult> => {
+  const connector = new StoreConnector(subject.remote)
+  const shape = shapeOf(subject)
+  const { ordered, pivot } = shape
+  const methods = new Set(["run"])
+  const result = await runServiceKit<Case, Plan>({
+    name: NAME,
+    properties: {
+      whole: "Once run has returned an outcome, all steps are in effect, or none.",
+      once: "A step is executed at most once, and compensated only after that and at most once.",
+      ...ordered && { inOrder: "The steps in effect are a prefix of the saga." },
+      nonTriviality: "A saga completes if no step is rejected and nothing fails.",
+      progress: "Every call ends, and every saga is eventually completed or fully compensated.",
+    },
+    methods,
+    cases: {
+      completion: "a saga complete",
+      ...pivot > 0 && { compensation: "a saga end with a compensated step" },
+      ...!settings.without.includes("crash") && { interruption: "a crash interrupt a saga between its steps" },
+    },
+    fixedLimits: [
+      "One orchestrator runs at a time, and recover never overlaps another call of the kit.",
+      "A participant restarts only between calls.",
+    ],
+    reference: "docs/protocols/saga.md",
+    connector,
+    liveness: ["nonTriviality", "progress"],
+    ...workloadsOf(shape),
+    scenario: (plan) => scenarioOf(subject, connector, shape, settings, methods, plan),
+  }, settings)
+  return withOpenFacts(NAME, result, { subject, settings }, { ordered: connector.hasQueuedCalls }, runSaga)
+}
+
 /**
  * Checks a saga for `whole`, `once`, `inOrder`, `nonTriviality` and `progress`, while steps are rejected, fail or time
  * out, and the orchestrator crashes.
@@ -269,8 +306,7 @@ export const checkSaga = async <Store extends object | string, Participant exten
   subject: SagaSubject<Store, Participant>,
   options?: KitOptions,
 ): Promise<KitResult> => {
-  const name = "checkSaga"
-  checkShape(`the subject of ${name}`, subject, {
+  checkShape(`the subject of ${NAME}`, subject, {
     store: "function",
     participant: "function?",
     orchestrator: "function",
@@ -279,36 +315,7 @@ export const checkSaga = async <Store extends object | string, Participant exten
     ordered: "boolean?",
     remote: "object?",
   })
-  const settings = settingsOf(name, options)
-  const connector = new StoreConnector(subject.remote)
-  const shape = shapeOf(subject)
-  const { ordered, pivot } = shape
-  const methods = new Set(["run"])
-  return runServiceKit<Case, Plan>({
-    name,
-    properties: {
-      whole: "Once run has returned an outcome, all steps are in effect, or none.",
-      once: "A step is executed at most once, and compensated only after that and at most once.",
-      ...ordered && { inOrder: "The steps in effect are a prefix of the saga." },
-      nonTriviality: "A saga completes if no step is rejected and nothing fails.",
-      progress: "Every call ends, and every saga is eventually completed or fully compensated.",
-    },
-    methods,
-    cases: {
-      completion: "a saga complete",
-      ...pivot > 0 && { compensation: "a saga end with a compensated step" },
-      ...!settings.without.includes("crash") && { interruption: "a crash interrupt a saga between its steps" },
-    },
-    fixedLimits: [
-      "One orchestrator runs at a time, and recover never overlaps another call of the kit.",
-      "A participant restarts only between calls.",
-    ],
-    reference: "docs/protocols/saga.md",
-    connector,
-    liveness: ["nonTriviality", "progress"],
-    ...workloadsOf(shape),
-    scenario: (plan) => scenarioOf(subject, connector, shape, settings, methods, plan),
-  }, settings)
+  return runSaga(subject, settingsOf(NAME, options))
 }
 
 /**

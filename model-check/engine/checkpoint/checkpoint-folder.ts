@@ -8,7 +8,7 @@
  * @module
  */
 import { isRecord } from "../../../src/model/validation/definition.ts"
-import { difference, differenceInProgram, fromFormat2, type SearchIdentity } from "../transfer/identity.ts"
+import { difference, differenceInOptions, fromFormat2, type SearchIdentity } from "../transfer/identity.ts"
 import { CheckpointFailed, DifferentSearch } from "./checkpoint-failed.ts"
 import {
   damaged,
@@ -172,7 +172,7 @@ export const takeFolder = (folder: string, search: SearchIdentity, format = FORM
   const startsAgain = gainsRules && search[RULES] === SEARCHED_AGAIN
   let isOld = stored?.format === OLDEST_FORMAT || gainsRules
   const before = gainsRules ? { ...migrated, [RULES]: search[RULES], [RELEASE]: search[RELEASE] } : migrated
-  const different = before && (startsAgain ? differenceInProgram : difference)(before, search)
+  const different = before && (startsAgain ? differenceInOptions : difference)(before, search)
   if (different !== undefined) {
     throw new DifferentSearch(
       folder,

@@ -210,15 +210,24 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
   ),
 })
 
+/** Like {@link difference}, but compares only what the search was asked for: the model's name, constants and options. */
+export const differenceInOptions = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
+  const options = (search: SearchIdentity) =>
+    Object.fromEntries(Object.entries(search).filter(([, text]) => !text.startsWith(DIGEST)))
+  return difference(options(then), options(now))
+}
+
 /**
- * Like {@link difference}, but reports only changes that the user must have made. It ignores built-in functions,
- * variables and fairness, because an upgrade of Touchstone may change those.
+ * Whether the user has edited the model's code or files since a checkpoint was written. Built-in functions, variables
+ * and fairness do not count, because an upgrade of Touchstone may change those.
  */
-export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
-  // Treat the digest of the string "undefined" as absent. That is the entry of a model without a constraint.
-  const isAbsentOrBuiltIn = (text = BUILT_IN): boolean => text.endsWith(BUILT_IN) || text === digest(String(undefined))
-  const isOurs = (name: string): boolean =>
-    name.startsWith(VARIABLE) || name === FAIRNESS || [then, now].every((one) => isAbsentOrBuiltIn(one[name]))
-  const own = (search: SearchIdentity) => Object.fromEntries(Object.entries(search).filter(([name]) => !isOurs(name)))
-  return difference(own(then), own(now))
+export const isEdited = (stored: SearchIdentity, now: SearchIdentity): boolean => {
+  const then = VERSION in stored ? fromFormat2(stored, now) : stored
+  // The digest of the string "undefined" is the entry of a model without a constraint.
+  const isOwnCode = (text = ""): boolean =>
+    text.startsWith(DIGEST) && !text.endsWith(BUILT_IN) && text !== digest(String(undefined))
+  return Object.keys({ ...then, ...now }).some((name) =>
+    then[name] !== now[name] && !name.startsWith(VARIABLE) && name !== FAIRNESS &&
+    (isOwnCode(then[name]) || isOwnCode(now[name]))
+  )
 }

@@ -13,6 +13,7 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
+import { knownOptions } from "../../../src/model/validation/options.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -219,8 +220,9 @@ export class GuidedWalker {
  */
 export const guidedWalks = (
   model: AnyModel,
-  { bursts = false, slows = false }: { readonly bursts?: boolean; readonly slows?: boolean } = {},
+  options: { readonly bursts?: boolean; readonly slows?: boolean } = {},
 ): (choices: ReadonlyArray<number>) => GuidedWalk => {
+  const { bursts = false, slows = false } = knownOptions("guidedWalks", options, ["bursts", "slows"])
   const guided = bursts
     ? new BurstWalker(new RenewingWalker(model))
     : new GuidedWalker(model, Infinity, undefined, false, slows)

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { knownOptions } from "../../../src/model/validation/options.ts"
 import { type RecordableName, recordableObjects } from "../histories/recordable-object.ts"
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import type { OrderOptions } from "./event-times.ts"
@@ -64,7 +65,9 @@ export class HistoryReader extends RecordingReader {
   #lines: ReadonlyArray<number> | undefined
 
   /** @param object - the name of the specification, which determines the valid operations. */
-  constructor(object: RecordableName, { format = "json-lines", ...settings }: ReadingOptions = {}) {
+  constructor(object: RecordableName, options: ReadingOptions = {}) {
+    const known = ["format", "order", "independent", "readNil", "failedCas"] as const
+    const { format = "json-lines", ...settings } = knownOptions("HistoryReader", options, known)
     if (format === "json-lines") super(valuesOf(format), jsonLine(recordableObjects[object]), settings)
     else {
       const [read, event] = [jepsenReader(format), jepsenEvents(object, settings)]

@@ -57,6 +57,10 @@ export const coarseTimesIn = (recorded: ReadonlyArray<Timed>): Pick<Evidence, "c
   return { coarseTimes: { operations, message } }
 }
 
+/** Whether the times are whole seconds since 1970, which a logger has probably truncated. A test's own may be exact. */
+export const seemTruncated = (recorded: ReadonlyArray<Timed>): boolean =>
+  recorded.every(hasWholeSeconds) && recorded.some(({ invoked }) => invoked >= 1e9)
+
 /** The times from which a lease is measured. */
 const clockReadings = ({ invoked, milliseconds, outcome }: RecordedOperation): ReadonlyArray<number> =>
   milliseconds === undefined

@@ -52,6 +52,11 @@ export interface RecordedOperation<Operation = unknown, Result = unknown> {
    * history, so that the verdict names it.
    */
   readonly uncopied?: string
+  /**
+   * Names the field of a file whose times could not be read, so that the order of the lines stands in for them. Keep
+   * this field if you map the history, because it withholds a verdict that rests on that order.
+   */
+  readonly unreadableTime?: string
 }
 
 /** Operations on any object. */

@@ -1,6 +1,7 @@
 /**
  * Validation against the settings of an earlier release. A trace does not say which version recorded it, so it is
- * consistent if either the current or the earlier rules explain all of it.
+ * consistent if either the current or the earlier rules explain all of it. Earlier rules that lack a safeguard are never
+ * tried.
  *
  * An option that you pass keeps its value, so pass a rule explicitly to reject traces that lack it. A `profile` that
  * you pass is kept too: readers try only what that profile meant in those releases.

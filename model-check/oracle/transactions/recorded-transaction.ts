@@ -52,6 +52,8 @@ export interface RecordedTransaction<Key extends string | number = string> {
     | { readonly _tag: "Ok"; readonly at: number }
     | { readonly _tag: "Failed"; readonly at: number }
     | { readonly _tag: "Unknown" }
+  /** As in {@link RecordedOperation}. */
+  readonly unreadableTime?: string
 }
 
 const isValue = (value: unknown): boolean =>

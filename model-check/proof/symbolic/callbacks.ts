@@ -5,6 +5,7 @@
  * @module
  */
 import { tryApply } from "../../../src/history/failed-operation.ts"
+import { copyJson } from "../../../src/history/json-copy.ts"
 import { recordAttempt, tryCallback } from "../../../src/model/caught-error.ts"
 import { call, replacements } from "./calls.ts"
 import { currentTracking } from "./nondeterminism.ts"
@@ -26,6 +27,7 @@ const json = (value: unknown): unknown =>
 /** Registers the translations, given the rewritten copy of `returnedJson`. */
 export const replaceCallbackWrappers = (returnedJson: Function): void => {
   replacements.set(recordAttempt, () => {})
+  replacements.set(copyJson, (value) => value)
   replacements.set(returnedJson, (_, value) => json(value))
   replacements.set(tryCallback, (_, callback) => {
     rejectFocus()

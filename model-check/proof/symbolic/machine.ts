@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { Schema } from "effect"
 import { type Behaviour, untyped } from "../../../src/system/process/machine.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import { lazily } from "./library.ts"
@@ -15,7 +16,7 @@ export { untyped }
 type Declaration = Partial<Pick<AnyProcess, "durable" | "unforced" | "volatile" | "messages" | "peers" | "replies">>
 
 const declared = (
-  { durable = {}, messages, peers, replies, unforced = {}, volatile = {} }: Declaration,
+  { durable = {}, messages = Schema.Never, peers, replies, unforced = {}, volatile = {} }: Declaration,
   declaredAt: ReturnType<typeof here>,
 ) => ({
   ...untyped,

@@ -25,6 +25,9 @@ export interface PostgresOptions {
   /**
    * Makes all processes and handlers share the pool's connections, as the requests of one program do. By default each
    * has its own. A crash closes the connections that the crashed process used last. It excludes `isolated`.
+   *
+   * If you omit it, and the pool has no more connections than users, a short further search shares the pool. If that
+   * search fails, the verdict is `incomplete`.
    */
   readonly shared?: boolean
 }
@@ -42,8 +45,14 @@ export interface RedisOptions {
    * flow must not depend on the difference.
    */
   readonly volatile?: boolean
-  /** All processes use one connection, as concurrent requests in one program do, and so share one WATCH. */
+  /**
+   * All processes use one connection, as concurrent requests in one program do, and so share one WATCH. If you omit it,
+   * a short further search tries that. If that search fails, the verdict is `incomplete`.
+   */
   readonly shared?: boolean
-  /** After a lost message, ioredis sends the command again if its options say so. By default the command fails. */
+  /**
+   * After a lost message, ioredis sends the command again if its options say so. Otherwise the command fails. If you omit
+   * it, the search tries both, as for `shared`.
+   */
   readonly resend?: boolean
 }

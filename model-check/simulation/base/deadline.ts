@@ -24,14 +24,34 @@ export class Deadline {
     return this.isAborted || realTime() >= this.#end
   }
 
+  /** In milliseconds. */
+  get remaining(): number {
+    return this.#end - realTime()
+  }
+
+  /** A deadline at the same time, which does not move with this one. */
+  copy(): Deadline {
+    return new Deadline(this.remaining / 1_000, this.#signal)
+  }
+
+  /** The deadline after half of the remaining time. */
+  halfway(): Deadline {
+    return new Deadline(this.remaining / 2_000, this.#signal)
+  }
+
   extend(milliseconds: number): void {
     this.#end += milliseconds
   }
 
-  /** The wait for a database, or for another simulation, is no part of the search. */
-  async excluding(wait: () => Promise<void>): Promise<void> {
-    const remaining = this.#end - realTime()
-    await wait()
-    this.#end = realTime() + remaining
+  /** Returns a function that gives back the time that has passed since this call. */
+  lend(): () => void {
+    const { remaining } = this
+    return () => void (this.#end = realTime() + remaining)
+  }
+
+  /** Waits for something that is no part of the search, such as a database or another search. */
+  excluding<A>(wait: () => Promise<A>): Promise<A> {
+    const giveBack = this.lend()
+    return wait().finally(giveBack)
   }
 }

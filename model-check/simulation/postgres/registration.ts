@@ -17,6 +17,7 @@ import type { Knowledge } from "../scheduling/facts.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
 import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { NO_TIMEOUTS } from "./guardian.ts"
+import { retireName, sessionsNamed, takeName } from "./presence.ts"
 
 /**
  * - `runs`: others may run too;
@@ -48,8 +49,7 @@ const MAX_REGISTRATIONS = 8
 const HELD_UP = `select from pg_locks join pg_database on (classid, objid) = (pg_database.tableoid, pg_database.oid)
   where datname = current_database() and mode in ('ShareLock', 'AccessExclusiveLock')`
 
-const OTHERS = `select application_name as name, query from pg_stat_activity
-  where datname = current_database() and application_name ~ '^touchstone \\S+ (runs|claims|resets|waits)$'`
+const NAMES = "touchstone \\S+ (runs|claims|resets|waits)"
 
 /** The server cuts a long query off, and hides that of another role. Either then stands for all tables. */
 const TABLES = /^select '\[(.*)\]'/
@@ -182,7 +182,7 @@ export class Registration {
     this.#client = this.#joining = this.#tables = undefined
     this.#hasMetOther = false
     await this.#idle
-    await client?.then(discard, ignore)
+    await client?.then((own) => (retireName(own), discard(own)), ignore)
   }
 
   /** Gives the session up if it is broken, or if a setup waits to drop the database. The next statement joins again. */
@@ -191,27 +191,29 @@ export class Registration {
     for (let isInTheWay = false; this.#client === client;) {
       if (isInTheWay) return this.leave()
       await sleep(POLL, undefined, { ref: false })
-      if (this.#client === client) isInTheWay = await this.#send(HELD_UP).then((rows) => rows.length > 0, () => true)
+      if (this.#client !== client) return
+      isInTheWay = await this.#send(() => HELD_UP).then((rows) => rows.length > 0, () => true)
     }
   }
 
   async #announce(state: State): Promise<void> {
     this.#state = state
-    await this.#send(`set application_name = '${this.#all.sessionName(state)}'; ${NO_TIMEOUTS}`)
+    const renew = (): unknown => this.#client && this.#send(() => "select").catch(ignore)
+    await this.#send((client) => `${takeName(client, this.#all.sessionName(state), renew)}; ${NO_TIMEOUTS}`)
   }
 
   /** Every query of the session starts with the tables. */
-  #send(text: string): Promise<ReadonlyArray<unknown>> {
+  #send(textFor: (client: PoolClient) => string): Promise<ReadonlyArray<unknown>> {
     const tables = this.#tables ? `select '[${[...this.#tables].join(" ")}]';` : ""
     const rows = Promise.all([this.#client ??= this.#pool.connect(), this.#idle])
-      .then(([client]) => rowsOf(client, `${tables} ${text}`))
+      .then(([client]) => rowsOf(client, `${tables} ${textFor(client)}`))
     this.#idle = rows.then(ignore, ignore)
     return rows
   }
 
   async #others(): Promise<ReadonlyArray<OtherSimulation>> {
     const own = this.#tables
-    return (await rowsOf<{ name: string; query: string }>(this.#pool, OTHERS)).flatMap(({ name, query }) => {
+    return (await sessionsNamed(this.#pool, NAMES)).flatMap(({ name, query }) => {
       const [, id, state] = name.split(" ")
       const overlaps = own === undefined || (TABLES.exec(query)?.[1].split(" ").some((hash) => own.has(hash)) ?? true)
       if (!overlaps || id === this.#all.id) return []

@@ -5,6 +5,8 @@
  */
 import type { AddressInfo } from "node:net"
 import { Duplex } from "node:stream"
+import { currentActor } from "../base/actor.ts"
+import { controllerOf } from "./controller.ts"
 import { portOf } from "./origins.ts"
 
 const LOOPBACK = "127.0.0.1"
@@ -52,7 +54,7 @@ export class MemorySocket extends Duplex {
 
   /** Emits `timeout` after this much virtual time without traffic. */
   setTimeout(milliseconds: number, listener?: () => void): this {
-    if (this.destroyed) return this
+    if (this.destroyed || controllerOf(currentActor()!).facts.isLegacy) return this
     this.timeout = milliseconds
     clearTimeout(this.#timer)
     this.#timer = milliseconds > 0 ? setTimeout(() => this.emit("timeout"), milliseconds).unref() : undefined

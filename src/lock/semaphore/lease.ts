@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { knownOptions } from "../../model/validation/options.ts"
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
 import { type Ticks, ticks, wholeTicks } from "../../system/process/ticks.ts"
 import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
@@ -42,6 +43,7 @@ export const minLeaseGranted = (term: number, clock: Clock, delay: Ticks): numbe
  * ```
  */
 export const validateGrantedLease = (lease: Lease, clock: Clock, delay: Ticks): Lease => {
+  knownOptions("a lease", lease, ["term", "lease", "mayOverlap"])
   wholeTicks("the term of a lease", lease.term, 1)
   wholeTicks("a lease", lease.lease, 1)
   const least = minLeaseGranted(lease.term, clock, delay)

@@ -5,7 +5,6 @@
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
 import { show } from "../../model/values/show.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
@@ -155,11 +154,6 @@ export const NESTED_RAFT_KEYS = {
   timing: ["heartbeat", "election", "jitter"],
   limits: ["batchEntries", "batchBytes", "batchesInFlight", "snapshotEntries", "retention"],
 } as const
-
-/** Rejects every unknown key of `limits`, where an unknown option would get only a warning. */
-export const validateLimits = ({ limits = {} }: RaftOptions): void => {
-  withKnownKeys("the limits of Raft", limits, NESTED_RAFT_KEYS.limits)
-}
 
 /** The options of one server. */
 export interface ServerOptions extends RaftOptions {

@@ -19,7 +19,7 @@ import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"
 import { CHANGE_ALIASES, membership } from "./membership.ts"
-import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, settingsOf, validateLimits } from "./options.ts"
+import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, settingsOf } from "./options.ts"
 import { reads } from "./reads.ts"
 import { replication } from "./replication.ts"
 import { snapshots } from "./snapshots.ts"
@@ -61,7 +61,6 @@ export const raftServer = (
     readonly compactsByBytes?: boolean
   },
 ) => {
-  validateLimits(definition)
   knownOptions(
     "raftServer",
     definition,

@@ -34,6 +34,7 @@ import type { RecordedEvent } from "../storage/journal.ts"
 import { type DeferredMessage, logOf, type StoredEntries, type StoredMessage } from "../storage/log.ts"
 import { Backoff } from "./backoff.ts"
 import { type Arguments, type KnownArguments, knownArguments } from "./input-arguments.ts"
+import { type MutationGuard, mutationGuard } from "./mutation-guard.ts"
 import { type RealStep, realStep } from "./real-step.ts"
 
 /** An input would send a message that the transport cannot carry. The step is not taken. */
@@ -105,6 +106,7 @@ export class Instances {
   readonly #log: ReturnType<typeof logOf>
   readonly #message: ReturnType<typeof messagesOf>
   readonly #backoff: Backoff
+  readonly #guard: MutationGuard
   readonly #known = new Map<string, Instance>()
   /** For instances with steps that are not written yet: the state before these; `undefined` if they did not exist. */
   readonly #lastWritten = new Map<string, unknown>()
@@ -125,6 +127,7 @@ export class Instances {
     this.#world = world
     this.#log = logOf(this.#process)
     this.#backoff = new Backoff(this.#process)
+    this.#guard = mutationGuard(name, this.#process)
     this.#message = messagesOf(this.#process)
     const all = Object.entries(this.#process.inputs)
     const dueInputs = all.flatMap(([input, { isDue = false }]) => isDue ? [input] : [])
@@ -408,7 +411,7 @@ export class Instances {
       },
       isDue: (timer) => this.#clock !== undefined && (timers.get(timer)?.at ?? Infinity) <= now,
     }
-    return react(this.#name, this.#process, state, event, context)
+    return this.#guard(state, event, () => react(this.#name, this.#process, state, event, context))
   }
 
   #handle(

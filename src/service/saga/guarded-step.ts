@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { copyJson } from "../../history/json-copy.ts"
 import { recordAttempt, tryCallback } from "../../model/caught-error.ts"
 import { type AnyProcess, defer } from "../../system/process/process.ts"
 import { returnedJson } from "../returned-json.ts"
@@ -19,6 +20,8 @@ export const hasThrown = (log: ParticipantLog): boolean => (log.kept as unknown)
  * Wraps a step, so that it catches exceptions and data that is not JSON. Such an error rejects the step. If the step is
  * retriable, or the error is in its compensation, the caller must test the resulting log with {@link hasThrown}. A check
  * reports these errors, and also a step that is always rejected.
+ *
+ * The step receives a copy of the data: the log would not see a change in place, and a rejection could not undo it.
  */
 export const guardedStep = (step: SagaStep): SagaStep => {
   const { name, service } = step
@@ -26,7 +29,7 @@ export const guardedStep = (step: SagaStep): SagaStep => {
   const does: SagaStep["does"] = (data, saga) => {
     const callback = `${name}.does`
     const result = tryCallback(callback, () => {
-      const returned = step.does(data, saga)
+      const returned = step.does(copyJson(data), saga)
       return returned === defer || returned === undefined ? returned : returnedJson(callback, returned)
     }, () => isRetriable ? THREW : undefined)
     const hasFailed = result === undefined || result === THREW
@@ -37,7 +40,7 @@ export const guardedStep = (step: SagaStep): SagaStep => {
   const undoes: SagaStep["undoes"] = (data, saga) => {
     const callback = `${name}.undoes`
     return tryCallback(callback, () => {
-      const returned = step.undoes!(data, saga)
+      const returned = step.undoes!(copyJson(data), saga)
       return returned === defer ? returned : returnedJson(callback, returned)
     }, () => THREW)
   }

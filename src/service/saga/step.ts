@@ -33,7 +33,8 @@ export interface SagaStep<S = any> {
   readonly service: string
   /**
    * Returns the service's new data, `undefined` to reject the step, or `defer` to make the request wait. An exception
-   * rejects the step too. Here and in `undoes`, data that is not JSON counts as an exception. A check warns of a step that is always rejected.
+   * rejects the step too. Here and in `undoes`, `data` is a copy that you may change and return, and data that is not
+   * JSON counts as an exception. A check warns of a step that is always rejected.
    */
   readonly does: (data: S, saga: string) => S | Deferred | undefined
   /** The compensation, which returns the service's new data. It is tried again if it returns `defer` or throws. */

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Schema } from "effect"
+import { copyJson } from "../../history/json-copy.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { tryCallback } from "../../model/caught-error.ts"
 import { knownOptions } from "../../model/validation/options.ts"
@@ -72,7 +73,7 @@ export const outboxService = (
   )
   wholeTicks("the period of a relay", period, 1)
   const tryEventOf = (order: Schema.Json): Schema.Json | undefined =>
-    tryCallback("eventOf", () => returnedJson("eventOf", eventOf(order)), () => undefined)
+    tryCallback("eventOf", () => returnedJson("eventOf", eventOf(copyJson(order))), () => undefined)
   const rules = outboxServiceRules({ self, consumer, orders, eventOf: tryEventOf, period })
   return withSubjects(rules, ({ key }) => key)
 }

@@ -5,6 +5,7 @@
  * @module
  */
 import { Schema, SchemaAST } from "effect"
+import { isKnownJson } from "../../history/inventory.ts"
 import { quickCheck } from "../../model/validation/quick-check.ts"
 import { isPlain } from "../../model/values/plain.ts"
 
@@ -40,6 +41,10 @@ const partOf = (ast: SchemaAST.AST): Part => {
 const changeOf = (ast: SchemaAST.AST): ValidChange => {
   // A check may relate the parts to each other.
   if (ast.checks !== undefined) return () => false
+  // The state of a replicated object was validated when `apply` returned it.
+  if (ast._tag === "Declaration" && ast.run === (Schema.Json.ast as SchemaAST.Declaration).run) {
+    return (_, after) => isKnownJson(after)
+  }
   if (ast._tag === "Arrays" && ast.elements.length === 0 && ast.rest.length === 1) {
     const element = partOf(ast.rest[0])
     return (before, after) => {

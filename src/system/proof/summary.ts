@@ -4,6 +4,7 @@
  * @module
  */
 import { encode } from "../../model/values/encoding.ts"
+import { show } from "../../model/values/show.ts"
 import { writesUnforced } from "../process/unforced.ts"
 import type { ProofInstance } from "./instance.ts"
 import type { ProofFocus, ProofSystem, Statement } from "./language.ts"
@@ -36,6 +37,14 @@ export interface ProofConditions extends Pick<ProofInstance, "unknowns" | "fixed
   readonly excluded: ReadonlyArray<string>
   /** A sentence on the claims that a missing message may falsify, if there can be any. */
   readonly omissions: ReadonlyArray<string>
+}
+
+/** A parameter of an input that takes only the listed values. */
+export interface ListedInput {
+  readonly process: string
+  readonly input: string
+  readonly parameter: string
+  readonly values: ReadonlyArray<unknown>
 }
 
 const listed = (phrases: ReadonlyArray<string | false>): string =>
@@ -165,8 +174,22 @@ export const conditionsOf = (instance: ProofInstance, needingMessages?: Readonly
   }
 }
 
-/** Describes a proof. The parameters are those of {@link conditionsOf}. */
-export const summaryOf = (instance: ProofInstance, needingMessages?: ReadonlyArray<string>): ProofSummary => {
+/** A longer list of values is abbreviated. */
+const MAX_SHOWN = 5
+
+const limitOf = ({ input, parameter, process, values }: ListedInput): string => {
+  const shown = values.length <= MAX_SHOWN
+    ? new Intl.ListFormat("en-GB", { type: "disjunction" }).format(values.map((value) => show(value)))
+    : `one of ${values.length} values, from ${show(values[0])} to ${show(values.at(-1))}`
+  return `The input ${input} of ${process} is covered only if ${parameter} is ${shown}.`
+}
+
+/** Describes a proof. Only its translation knows `listedInputs`; the other parameters are those of {@link conditionsOf}. */
+export const summaryOf = (
+  instance: ProofInstance,
+  needingMessages?: ReadonlyArray<string>,
+  listedInputs: ReadonlyArray<ListedInput> = [],
+): ProofSummary => {
   const { assumptions, excluded, faults, fixed, omissions, trusted, unknowns } = conditionsOf(instance, needingMessages)
   return {
     statements: Object.entries(instance.statements).map(([name, { description, kind }]) => ({
@@ -177,6 +200,7 @@ export const summaryOf = (instance: ProofInstance, needingMessages?: ReadonlyArr
     scope: [
       `Safety${unknowns.length === 0 ? "" : ` for ${listed(unknowns)},`} under ${faults}.`,
       ...fixed.length === 0 ? [] : [`The proof fixes ${listed(fixed)}.`],
+      ...listedInputs.map(limitOf),
       ...assumptions,
     ].join(" "),
     trusted: trusted.join(" "),

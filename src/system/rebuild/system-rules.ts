@@ -59,6 +59,9 @@ export interface EarlierProcesses extends Omit<EarlierSettings<unknown>, "applyT
   readonly processes: () => Processes
 }
 
+const disablesSafeguard = ({ of }: ProcessSettings, options: object = {}): boolean =>
+  rowsOf(of).some(([option, { isSafeguard }]) => isSafeguard && option in options)
+
 /** The distinct settings that these processes had in earlier releases, newest first. */
 export const earlierProcessesOf = (processes: Processes): ReadonlyArray<EarlierProcesses> => {
   const settings = settingsIn(processes)
@@ -74,6 +77,7 @@ export const earlierProcessesOf = (processes: Processes): ReadonlyArray<EarlierP
         id: overridesProfile ? `${release} with the default profile` : release,
         release,
         overridesProfile,
+        isUnsafe: settings.some((one) => disablesSafeguard(one, optionsFor(one))),
         isExact: affected.every(({ process }) => isUnchanged(process)),
         processes: () => processes.map((one) => ({ ...one, process: earlierProcess(one.process, optionsFor) })),
       }]

@@ -66,7 +66,7 @@ describe.each<[string, (add: Add) => FetchHandler]>([
 
   it("has no route for another method", async () => {
     const logs = await logsOf({}, (world, log) => {
-      world.fetch(create(async () => ({ sum: 0 })))
+      world.fetch(create(async () => ({ sum: 0 })), { reliable: true })
       world.process("a", async () => log((await fetch(URL)).status))
     })
     expect(logs).toEqual(["404"])

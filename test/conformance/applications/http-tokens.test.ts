@@ -17,8 +17,12 @@ const stored = readFileSync(new URL("http-tokens.jsonl", folder), "utf8").trim()
 
 it.each(stored)("a token of 0.7.0 replays its schedule with $name: $replay", async ({ name, notes, replay }) => {
   await using server = await listening()
-  const noted: Array<string> = []
-  const result = await simulate(scenario(name, server.origin, (text: string) => void noted.push(text)), { replay })
-  expect(result).toMatchObject({ verdict: "violated", violation: { kind: "check" } })
-  expect(noted).toEqual(notes)
+  let noted: Array<string> = []
+  const result = await simulate((world) => {
+    noted = []
+    return scenario(name, server.origin, (text: string) => void noted.push(text))(world)
+  }, { replay })
+  expect(result).toMatchObject({ verdict: "violated", violation: { kind: "check" }, replay })
+  // The fetch of 0.7.0 sent no user agent.
+  expect(noted).toEqual(notes.map((note) => note.replace("undefined", "node")))
 })

@@ -148,9 +148,11 @@ it("rolls back the transaction of a crashed process, and frees its locks", async
 
 it("frees the advisory locks of a crashed process", async () => {
   const locked = async () => {
-    await pool.query("select pg_advisory_lock(1)")
-    await add(pool, 0, 1)
-    await pool.query("select pg_advisory_unlock(1)")
+    const client = await pool.connect()
+    await client.query("select pg_advisory_lock(1)")
+    await add(client, 0, 1)
+    await client.query("select pg_advisory_unlock(1)")
+    client.release()
   }
   expect(await explore([locked, locked], { faults: { crash: 1 } }))
     .toMatchObject({ verdict: "holds", outcomes: ["51,50", "52,50"] })
@@ -228,7 +230,7 @@ it("counts connections per process, and across all surviving processes in the fi
 })
 
 it.each([{ idleTimeoutMillis: 1_000 }, { maxLifetimeSeconds: 1 }])("expires a connection: %j", async (options) => {
-  const own = newPool(options)
+  const own = newPool({ ...options, max: 1 })
   const keepsLock = async (delay: number) => {
     await own.query("select pg_advisory_lock($1)", [delay])
     await sleep(delay)

@@ -5,7 +5,6 @@
  */
 import Bull from "bull"
 import { Queue, Worker } from "bullmq"
-import { Logger, run, runMigrations } from "graphile-worker"
 import { Redis } from "ioredis"
 import { Client } from "pg"
 import { PgBoss } from "pg-boss"
@@ -15,7 +14,7 @@ import { postgresServer } from "../servers/postgres.ts"
 import { redisServer } from "../servers/redis.ts"
 
 export const DAY = 86_400_000
-/** The first back-off, in milliseconds. That of graphile-worker is fixed. */
+/** The first back-off, in milliseconds. */
 const BACKOFF = 60_000
 
 type World = Parameters<Scenario>[0]
@@ -23,17 +22,12 @@ type World = Parameters<Scenario>[0]
 interface Library {
   readonly usesRedis?: boolean
   readonly reset?: string
-  /** The bound of the search, if the library's own concurrent requests have too many orders for a test. */
-  readonly maxDeviations?: (job: Job) => number | undefined
   /** Starts a worker, and returns the function that adds a job. */
   readonly start: (world: World, handle: () => unknown) => Promise<(delay: number) => Promise<unknown>>
 }
 
 export const urls = { postgres: "", redis: "" }
-export const logger = new Logger(() => () => {})
 const retries = { attempts: 4, backoff: { type: "exponential", delay: BACKOFF } }
-
-const boundBehindRetries = ({ failures }: Job): number | undefined => failures > 0 ? 1 : undefined
 
 export const LIBRARIES: { readonly [name: string]: Library } = {
   BullMQ: {
@@ -46,7 +40,6 @@ export const LIBRARIES: { readonly [name: string]: Library } = {
     },
   },
   Bull: {
-    maxDeviations: boundBehindRetries,
     usesRedis: true,
     start: async (_, handle) => {
       const queue = new Bull("q", urls.redis)
@@ -66,16 +59,6 @@ export const LIBRARIES: { readonly [name: string]: Library } = {
       return (delay) => boss.send("q", {}, { startAfter: delay / 1_000, ...options })
     },
   },
-  "graphile-worker": {
-    maxDeviations: boundBehindRetries,
-    reset: "truncate graphile_worker._private_jobs, graphile_worker._private_tasks restart identity",
-    start: async (world, handle) => {
-      const taskList = { deposit: async () => void await handle() }
-      const runner = await run({ connectionString: urls.postgres, logger, taskList })
-      world.teardown(() => runner.stop())
-      return (delay) => runner.addJob("deposit", {}, { runAt: new Date(Date.now() + delay) })
-    },
-  },
 }
 
 /** The test's own clients. */
@@ -93,7 +76,6 @@ export const useQueues = (): void => {
     await postgres.connect()
     await postgres.query("create table wallet (id int primary key, balance int)")
     await (await new PgBoss(urls.postgres).start()).stop()
-    await runMigrations({ connectionString: urls.postgres, logger })
   })
 
   afterAll(async () => {

@@ -44,6 +44,14 @@ describe.each(["BullMQ", "pg-boss"])("a delayed job of %s", (name) => {
   })
 })
 
+it.each(["BullMQ", "Bull"])("finds the lost update in the retry of a job of %s", async (name) => {
+  const retrying: Scenario = (world) => {
+    world.runFor(70_000)
+    return deposits(LIBRARIES[name], { delay: 0, failures: 1 }, false)(world)
+  }
+  expect(await failureOf(retrying)).toContain("expected 10 to be 20")
+})
+
 const CHARGE = `await pool.query("insert into charges default values")`
 const RACY = `if ((await pool.query("select from subscriptions where due <= now()")).rowCount) {
     await pool.query("delete from subscriptions"); ${CHARGE} }`
@@ -56,8 +64,10 @@ describe.each([
   const renewing = (renew: string, after: number): Scenario => {
     // node-cron logs each run that it has missed.
     vi.spyOn(console, "warn").mockImplementation(() => {})
+    // No period starts or ends near a run, whatever the time of day.
+    const minute = (new Date().getMinutes() + 15) % 60
     const url = application(
-      `${POOL}\n${scheduler}\nschedule("0 * * * *", async () => { ${renew} })`,
+      `${POOL}\n${scheduler}\nschedule("${minute} * * * *", async () => { ${renew} })`,
       `await pool.query("insert into subscriptions values (now() + '1 day')")`,
     )
     return async (world) => {
@@ -126,6 +136,46 @@ it("advises a teardown or world.start if a package rejects the second setup of w
     world.runFor(world.choose("time", [1, 2]))
   }, LIMITS)
   await expect(loading).rejects.toThrow(/succeeded at first.*already registered[^]*world\.teardown.*world\.start/)
+})
+
+describe("a process that leaves its task in the registry of node-cron", () => {
+  const scheduling = (time: number, after: (pool: Pool) => unknown, passes: boolean, hasServer = true) => {
+    const url = new URL("worker.js", application("", ""))
+    writeFileSync(url, `export { schedule } from "node-cron"`)
+    // The registry outlives a test too, and the id of a task follows from the name of its process.
+    const name = expect.getState().currentTestName!
+    return simulate(async (world) => {
+      if (hasServer) world.server(urls.postgres)
+      world.runFor(time)
+      const { schedule } = await world.load<{ schedule: (time: string, run: () => unknown) => unknown }>(url)
+      const pool = new Pool({ connectionString: urls.postgres })
+      world.process(name, async () => {
+        schedule("0 * * * *", () => hasServer && pool.query("delete from charges"))
+        await after(pool)
+      })
+      // A search of one execution repeats nothing.
+      world.process("other", () => {})
+      return () => passes
+    }, LIMITS)
+  }
+  const THROWS = "already registered[^]*world\\.teardown"
+
+  it("is not blamed in place of a final check that has failed", async () => {
+    await expect(scheduling(0, () => {}, false)).rejects.toThrow(RegExp(`final check returns false[^]*${THROWS}`))
+  })
+
+  it.each([true, false])("is not blamed in place of its own error (server: %s)", async (hasServer) => {
+    const search = scheduling(0, () => expect.fail("own error"), true, hasServer)
+    await expect(search).rejects.toThrow(RegExp(`^(?=[^]*own error)[^]*${THROWS}`))
+  })
+
+  it("is not blamed if that error only saves a request without data", async () => {
+    await expect(scheduling(0, (pool) => pool.query("select 1"), true)).rejects.toThrow(RegExp(THROWS))
+  })
+
+  it("is named as the cause of other requests", async () => {
+    await expect(scheduling(HOUR, () => {}, true)).rejects.toThrow(RegExp(`other requests[^]*${THROWS}`))
+  })
 })
 
 it("finds the deadlock of two cron jobs that first meet after each has run alone", async () => {

@@ -1,5 +1,5 @@
 /**
- * Runs the examples of the guides that need a real Redis. Those of the kits read `TEST_REDIS_PORT`.
+ * Runs the examples of the guides that need a real Redis. Those of the kits read `TEST_REDIS_URL`.
  *
  * @module
  */
@@ -18,7 +18,7 @@ const SOURCES = new URL("../../../model-check", import.meta.url)
 const examples = globSync("conformance*.md", { cwd: DOCS }).toSorted()
   .flatMap((page) => Array.from(readFileSync(join(DOCS, page), "utf8").matchAll(/^```ts\n([^]*?)^```/gm)))
   .map(([, code]) => code)
-  .filter((code) => code.includes("TEST_REDIS_PORT"))
+  .filter((code) => code.includes("TEST_REDIS_URL"))
 
 let server: Server
 beforeAll(async () => void (server = await redisServer()))
@@ -32,7 +32,7 @@ const outputOf = (code: string): Promise<string> => {
     ["--input-type=module-typescript", "--test-reporter=tap", "-e", source],
     {
       cwd: import.meta.dirname,
-      env: { ...process.env, TEST_REDIS_PORT: String(server.port), TEST_REDIS_URL: `redis://127.0.0.1:${server.port}` },
+      env: { ...process.env, TEST_REDIS_URL: `redis://127.0.0.1:${server.port}` },
     },
   ).catch((error) => error).then(({ stderr, stdout }) => stdout + stderr)
 }

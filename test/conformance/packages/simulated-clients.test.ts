@@ -83,8 +83,10 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     expect((await twice(() => client.incr("key"))).verdict).toBe("holds")
   })
 
-  it("gives each process its own WATCH, and says so, unless they share the connection", async () => {
-    const { report, verdict } = await twice(optimistically, { isolated: true })
+  it("gives each process its own WATCH, and asks whether they share the connection", async () => {
+    expect(await twice(optimistically, { isolated: true }))
+      .toMatchObject({ verdict: "incomplete", reason: expect.stringMatching(/one WATCH.*\{ shared: false \}/) })
+    const { report, verdict } = await twice(optimistically, { isolated: true, redis: { shared: false } })
     expect([verdict, report]).toEqual(["holds", expect.stringContaining("{ shared: true }")])
     expect((await twice(optimistically, { redis: { shared: true } })).verdict).toBe("violated")
   })
@@ -340,7 +342,7 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
         () => library.transaction(client, [["INCR", "key"], ["INCR", "key"]]).catch((error) => failure = error.code),
       )
       return async () => record(`${failure} ${await client.get("key")}`)
-    }, { faults: { lost: 1 } })
+    }, { faults: { lost: 1 }, redis: { resend: false } })
     expect(outcomes).toEqual(["ECONNRESET 2", "ECONNRESET null", "none 2"])
   })
 
@@ -351,7 +353,7 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
         await send("APPEND", "key", "3").catch(() => {})
       })
       return async () => record(await client.get("key"))
-    }, { faults: { lost: 1 } })
+    }, { faults: { lost: 1 }, redis: { resend: false } })
     expect(outcomes).toEqual(["12", "123", "13", "3"])
   })
 
@@ -402,6 +404,22 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     await expect(simulate((world) => void world.redis({}))).rejects.toThrow(/needs a client of ioredis/)
   })
 
+  it("checks the mark of a client behind world.remote, and leaves it unconnected", async () => {
+    const clearing = (database: number): Scenario => async (world) => {
+      const address = { host: "127.0.0.1", port: server.port }
+      const lazy = library.isIoredis
+        ? new library.module({ ...address, db: database, lazyConnect: true })
+        : library.module.createClient({ socket: address, database })
+      const remote = world.remote("cache", lazy)
+      await lazy.connect()
+      world.teardown(() => lazy.disconnect())
+      world.process("a", () => remote.del("key"))
+    }
+    await send("ACL", "DELUSER", "disposable_9")
+    await expect(simulate(clearing(9))).rejects.toThrow("database 9 of Redis, which is not marked as disposable")
+    expect((await simulate(clearing(0))).violation).toBeUndefined()
+  })
+
   it("warns if a client behind world.remote sets a TTL", async () => {
     const warningsOf = async (...command: Array<string>) =>
       clockWarnings(
@@ -436,6 +454,21 @@ describe.each(libraries.filter(({ isIoredis }) => isIoredis))("world.redis with 
     const faults = { lost: 1 }
     expect((await outcomesOf(increment, { faults })).report).toContain("{ resend: true }")
     expect((await outcomesOf(increment, { faults, redis: { resend: true } })).outcomes).toEqual([1, 2])
+  })
+
+  it("asks about resending only if the verdict depends on it", async () => {
+    const reportOf = async (write: (client: any) => Promise<unknown>, redis: RedisOptions = {}): Promise<string> => {
+      const client = await library.connect(server)
+      const { report } = await simulate(async (world) => {
+        await world.redis(client, redis).del("key")
+        world.process("a", () => write(client).catch(() => {}))
+        return async () => await client.get("key") !== "2"
+      }, { faults: { lost: 1 } }).finally(() => client.disconnect())
+      return report
+    }
+    expect(await reportOf((client) => client.incr("key"))).toMatch(/^incomplete.*\{ resend: false \}/)
+    expect(await reportOf((client) => client.incr("key"), { resend: false })).toMatch(/^holds/)
+    expect(await reportOf((client) => client.set("key", "1"))).toMatch(/^holds/)
   })
 
   it("keeps the order of commands that it resends after a lost request", async () => {

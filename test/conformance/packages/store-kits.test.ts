@@ -267,10 +267,13 @@ describe("a mistake without a consequence in the workloads", { timeout: 600_000 
   const options = { effort: 0.1 }
 
   it.each([
-    ["after a refusal", ["leakedConnection"]],
-    ["never, as each client keeps one on purpose", undefined],
-  ])("is a warning if a connection leaks: %s", async (when, kinds) => {
+    ["after a refusal", {}, "incomplete", ["leakedConnection"]],
+    ["after a refusal", { keepsConnections: true }, "passed", undefined],
+    ["never, as each client keeps one on purpose", {}, "passed", undefined],
+  ])("if a connection leaks %s, with the remote %o, is %s", async (when, remote, expected, kinds) => {
     const { verdict, warnings } = await checkLock({
+      remote,
+      sharedClient: false,
       store: () => pool,
       client: (db) => {
         let kept: PoolClient | undefined
@@ -286,7 +289,7 @@ describe("a mistake without a consequence in the workloads", { timeout: 600_000 
         }
       },
     }, options)
-    expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["passed", kinds])
+    expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual([expected, kinds])
   })
 
   it("violates noLeakedSession if a transaction is sent through pool.query", async () => {
@@ -304,17 +307,19 @@ describe("a mistake without a consequence in the workloads", { timeout: 600_000 
     expect(property).toBe("noLeakedSession")
   })
 
-  it("is only a warning if an advisory lock is taken through a pool of one connection", async () => {
+  it("is only a warning if an advisory lock is taken through a pool of one connection that callers do not share", async () => {
     const single = used.adopt(new Pool({ ...pool.options, max: 1, idleTimeoutMillis: 0 }), (open) => open.end())
     const client = (db: Pool) => ({
       acquire: () => db.query("select pg_advisory_lock(1)"),
       release: () => db.query("select pg_advisory_unlock(1)"),
     })
-    expect(await checkLock({ store: () => single, client }, options))
+    expect((await checkLock({ store: () => single, client }, options)).report)
+      .toMatch(/is incomplete[^]*add sharedClient: false[^]*mutualExclusion is violated/)
+    expect(await checkLock({ sharedClient: false, store: () => single, client }, options))
       .toMatchObject({ verdict: "passed", warnings: [{ kind: "leakedSession" }] })
   })
 
-  it("is a warning if a script or statement is malformed", async () => {
+  it("violates noUncaughtError if a script or statement is malformed", async () => {
     const inLua = await checkLock({
       lease: 2_000,
       store: flushed,
@@ -323,12 +328,14 @@ describe("a mistake without a consequence in the workloads", { timeout: 600_000 
         release: ({ owner }) => redis.eval(`${RELEASE} return null`, 1, "job", owner),
       }),
     }, options)
+    expect(inLua.property).toBe("noUncaughtError")
     expect(inLua.warnings).toMatchObject([{ message: expect.stringContaining("nonexistent global variable") }])
     const inSql = await checkLock({
       lease: 2_000,
       store: freeLease,
       client: (db) => ({ ...leaseRow(db), release: (row) => leaseRow(db).release(row).then(() => db.query("selec")) }),
     }, options)
+    expect(inSql.property).toBe("noUncaughtError")
     expect(inSql.warnings).toContainEqual(expect.objectContaining({ target: "the implementation" }))
   })
 })

@@ -7,6 +7,7 @@ import assert from "node:assert"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Pool } from "pg"
 import { beforeAll, describe, expect, it } from "vitest"
+import { LONGEST_PERIOD, SHORT_DELAY } from "../../../model-check/simulation/base/delay.ts"
 import { type PostgresOptions, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS, usePostgres } from "./database.ts"
 
@@ -256,7 +257,7 @@ it("warns if clock_timestamp() should have advanced during a wait for a lock", a
   expect(warnings).toEqual([expect.stringContaining("stood still")])
 })
 
-it.each([["select now()", 3_600_001], ["begin; select 1; commit", 60_000]])(
+it.each([["select now()", LONGEST_PERIOD + SHORT_DELAY], ["begin; select 1; commit", SHORT_DELAY]])(
   "lets a delay outlast a lease only if a statement reads the clock: %s",
   async (text, longest) => {
     const ends: Array<number> = []

@@ -7,6 +7,7 @@ import { createClient } from "@redis/client"
 import { Client, Pool } from "pg"
 import { beforeAll, describe, expect, it } from "vitest"
 import { checkLock, checkOptimisticLock, type StoreOptions } from "../../../model-check/conformance/index.ts"
+import { all } from "../../support/replay.ts"
 import { redisServer } from "../servers/redis.ts"
 import { listening, urlOf, usePostgres } from "./database.ts"
 
@@ -32,6 +33,7 @@ describe.each([["a Pool", () => pool], ["a URL", () => urlOf(pool)]])(
   (_, result) => {
     const store = () => reset().then<Pool | string>(result)
     const account = (condition: string) => ({
+      sharedClient: false,
       store,
       client: () => {
         const db = listening(new Pool({ connectionString: urlOf(pool) }))
@@ -60,6 +62,7 @@ describe.each([["a Pool", () => pool], ["a URL", () => urlOf(pool)]])(
 
     it("may hold an advisory lock", async () => {
       const { report } = await checkLock({
+        sharedClient: false,
         store,
         client: () => ({
           async acquire() {
@@ -83,6 +86,7 @@ it.each([["NX", /^checkLock passed/], ["GET", /mutualExclusion is violated/]])(
     const admin = await createClient({ url: address }).connect()
     const RELEASE = `if redis.call("get", KEYS[1]) == ARGV[1] then redis.call("del", KEYS[1]) end`
     const { report } = await checkLock({
+      sharedClient: false,
       lease: 1_000,
       store: () => admin.flushDb().then(() => address),
       client: (url) => {
@@ -103,6 +107,7 @@ it.each([["NX", /^checkLock passed/], ["GET", /mutualExclusion is violated/]])(
 
 it("warns of a deadlock that needs no fault, even if the code catches it", async () => {
   const { verdict, warnings } = await checkOptimisticLock({
+    sharedClient: false,
     store: () => reset().then(() => pool),
     client: (db, id) => ({
       read: () => balanceIn(db),
@@ -121,6 +126,22 @@ it("warns of a deadlock that needs no fault, even if the code catches it", async
   expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["passed", ["deadlock"]])
 })
 
+it.each([{ rows: [2, 1], expected: ["deadlock"] }, ...all ? [{ rows: [1, 2], expected: undefined }] : []])(
+  "warns if a batch of the rows $rows can deadlock with a sorted one",
+  async ({ expected, rows }) => {
+    const add = "insert into accounts select unnest($1::int[]), $2 on conflict (id) do update " +
+      "set balance = accounts.balance + $2"
+    const { verdict, warnings } = await checkOptimisticLock({
+      store: () => reset().then(() => pool),
+      client: (db, id) => ({
+        read: () => balanceIn(db),
+        update: (change) => db.query(add, [id === "b" ? rows : [1, 2], change(0)]).then(() => true),
+      }),
+    }, { effort: 0.02, without: ["lost", "late", "crash"] })
+    expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["passed", expected])
+  },
+)
+
 it.each<[string, StoreOptions, RegExp, number]>([
   ["postgres", {}, /^checkLock passed.*\n {2}properties/, 2],
   ["postgres", { virtualTime: false }, /^checkLock is incomplete.*virtualTime/, 0],
@@ -129,6 +150,7 @@ it.each<[string, StoreOptions, RegExp, number]>([
   const own = newPool({ user })
   await pool.query("delete from changes")
   const { report } = await checkLock({
+    sharedClient: false,
     lease: 100_000,
     remote,
     store: () => reset().then(() => own),

@@ -121,6 +121,7 @@ it("does not hold a connection to each database that a setup has created", async
   const { executions, verdict } = await simulate(async (world) => {
     const database = `run${++setups}`
     await admin.query(`create database ${database}`)
+    await admin.query(`comment on database ${database} is 'disposable'`)
     const db = world.postgres(newPool({ database }))
     for (const name of ["a", "b"]) world.process(name, () => db.query("select 1"))
     return async () =>
@@ -134,6 +135,7 @@ it("lets the setup drop its database and create it again", async () => {
   const { executions, verdict } = await simulate(async (world) => {
     await admin.query("drop database if exists shop")
     await admin.query("create database shop")
+    await admin.query("comment on database shop is 'disposable'")
     const db = world.postgres(shop)
     for (const name of ["a", "b"]) world.process(name, () => db.query("select 1"))
   }, { ...LIMITS, maxExecutions: 3 })

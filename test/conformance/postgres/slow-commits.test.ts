@@ -4,8 +4,6 @@
  * @module
  */
 import assert from "node:assert"
-import { join } from "node:path"
-import { runInThisContext } from "node:vm"
 import { Pool } from "pg"
 import { beforeAll, describe, expect, it } from "vitest"
 import { runKit } from "../../../model-check/conformance/kit/kit.ts"
@@ -118,6 +116,24 @@ describe("a statement that waits for a lock", () => {
   })
 })
 
+describe("under repeatable read", () => {
+  const INSERT = "insert into events (author) select '' where not exists (table events)"
+
+  it.each([[`lock table events in exclusive mode; ${INSERT}`, "holds"], [INSERT, "violated"]])(
+    "%s %s",
+    async (query, expected) => {
+      const options = "-c default_transaction_isolation=repeatable\\ read"
+      const { splitWrites, verdict } = await simulate(async (world) => {
+        await open(world)
+        const pool = new Pool({ connectionString: urlOf(admin), options })
+        for (const name of "ab") world.process(name, () => pool.query(query))
+        return async () => await countEvents() === 1
+      }, COMPLETE)
+      expect([verdict, splitWrites!.executions > 0]).toEqual([expected, true])
+    },
+  )
+})
+
 describe("a failure of the second search is no pass", () => {
   const isSplit = (): boolean => currentExecution().facts.splitsWrites
 
@@ -134,6 +150,23 @@ describe("a failure of the second search is no pass", () => {
       .rejects.toThrow(/^incomplete.*could not be repeated.*sold twice/)
   })
 
+  it("if it leaves rows behind, which fail every later execution", async () => {
+    await admin.query("delete from events")
+    const locking: Scenario = (world) => {
+      world.server(urlOf(admin))
+      const pool = new Pool({ connectionString: urlOf(admin) })
+      for (const name of "ab") {
+        world.process(name, async () => {
+          await pool.query("insert into events (author) select $1::text where not exists (table events)", [name])
+          assert.ok((await pool.query("select from events")).rowCount! < 2, "two holders")
+          await pool.query("delete from events where author = $1", [name])
+        })
+      }
+    }
+    await expect(assertSimulation(locking, { ...COMPLETE, allowIncomplete: true }))
+      .rejects.toThrow(/^incomplete.*two holders[^]*leaves data behind/)
+  })
+
   it("nor in a kit", async () => {
     const kit = { name: "checkSeats", properties: {}, faults: [], cases: {}, reference: "" }
     const search = { scenario: failingOnce(), options: SHORT, workloads: "" }
@@ -141,19 +174,16 @@ describe("a failure of the second search is no pass", () => {
       .toMatchObject({ verdict: "incomplete", report: expect.stringContaining("sold twice") })
   })
 
-  it("if a timer that seems idle would have hidden it", async () => {
-    const every: (run: () => void) => void = runInThisContext(
-      "(run) => void setInterval(run, 1000)",
-      join(import.meta.dirname, "node_modules", "timing", "index.js"),
-    )
+  it("if a later timer would have hidden it", async () => {
     const hiding: Scenario = async (world) => {
       await sending(APPEND)(world)
+      world.runFor(0)
       const state = { isBroken: isSplit() }
-      every(() => state.isBroken = false)
+      setInterval(() => state.isBroken = false, 1_000)
       return () => !state.isBroken
     }
     await expect(assertSimulation(hiding, { ...SHORT, allowIncomplete: true }))
-      .rejects.toThrow(/of the second search, but the final check passes only after/)
+      .rejects.toThrow(/^violated in execution 1 of the second search/)
   })
 
   it("and one that the code catches is a warning", async () => {

@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import { createServer } from "node:http"
+import { resolve } from "node:path"
 import { keyValueStore } from "../../../src/history/objects/key-value-store.ts"
 import { fifo, names, sampled, unordered } from "../../../src/index.ts"
 import { failoverByHeartbeats, raftCluster } from "../../../src/replication/index.ts"
@@ -44,7 +45,7 @@ const peers = Object.fromEntries(ports.flatMap(({ caller, server }, index) => [
 const TICK = 125
 const start = async (name: string, raftTimers: any): Promise<RunningNode> => {
   const milliseconds = isRaft ? raftTimers : TICK
-  const node = await run(system as any, { name, peers, directory: "data", trace: false, milliseconds })
+  const node = await run(system as any, { name, peers, directory: resolve("data"), trace: false, milliseconds })
   void node.stopped.then(({ message }) => Promise.reject(new Error(message)))
   await node.begin()
   return node

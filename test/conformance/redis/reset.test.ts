@@ -11,9 +11,9 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS } from "../postgres/database.ts"
-import { forwarder, otherClient } from "../postgres/other-program.ts"
 import { searchInProgram } from "../postgres/searching-program.ts"
 import { redisServer } from "../servers/redis.ts"
+import { forwarder } from "./forwarder.ts"
 
 const used = new AsyncDisposableStack()
 let url: string
@@ -125,13 +125,17 @@ it("restores the keys of a killed program, even after FLUSHALL, and saves those 
   rmSync(dirname(file), { recursive: true })
 })
 
-it("restores the copy that a killed run of 0.12.0 has left", async () => {
+// Releases 0.12.0 to 0.18.0 write this format.
+it.each([true, false])("restores the copy that an earlier release has left (marked: %s)", async (isMarked) => {
   const name = "touchstone_reset_2"
   const entries = `[["b2xk","AARrZXB0CgAiTAdJzs9beA==",-1,-1],["bg==","AMAACgCYQKd4+FADCA==",-1,-1]]`
   await admin.functionLoad(`#!lua name=${name}\nredis.register_function("${name}", function() end)\n-- ${entries}`)
   const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
   onTestFinished(() => warn.mockRestore())
-  expect((await simulate(increments(true), OPTIONS)).verdict).toBe("holds")
+  if (!isMarked) await send("ACL DELUSER disposable_2")
+  onTestFinished(() => send("ACL SETUSER disposable_2"))
+  expect(await simulate(increments(true), OPTIONS).then(({ verdict }) => verdict, String))
+    .toMatch(isMarked ? /^holds$/ : /not marked as disposable/)
   expect(await Promise.all(["DBSIZE", "MGET n old", "FUNCTION LIST"].map(send))).toEqual([2, ["0", "kept"], []])
   rmSync(dirname(/give (.*) to redis-cli/.exec(String(warn.mock.calls[0][0]))![1]), { recursive: true })
 })
@@ -170,17 +174,15 @@ it("does not reset database 0 for a client that only publishes there", async () 
   expect([setups > 1, await other.get("setups")]).toEqual([true, String(setups)])
 })
 
-it("keeps every key that it removes while another program is connected, and names the connection", async () => {
-  expect((await simulate(increments(true), OPTIONS)).warnings).toBeUndefined()
-  await using other = await otherClient(url)
-  let notes = 0
-  const { report, warnings } = await simulate(increments(true, () => other.send(`SET note:${++notes} mine`)), OPTIONS)
-  expect(warnings!.map(({ kind }) => kind)).toEqual(["sharedDatabase"])
-  const [, file] = /Warning: Another program .*dev-server.* give (.*) to redis-cli/.exec(report)!
-  expect(notes).toBeGreaterThan(1)
-  expect(readFileSync(file, "latin1").match(/note:\d+/g)).toHaveLength(notes)
-  rmSync(dirname(file), { recursive: true })
-  expect(await state()).toEqual(before)
+it("claims the database again after its connection has closed", async () => {
+  const claims: Array<string | undefined> = []
+  const setup = async (): Promise<void> => {
+    const claim = /^id=(\d+) .* name=touchstone_reset_2 /m.exec(String(await send("CLIENT LIST")))?.[1]
+    if (claims.push(claim) === 1) await send(`CLIENT KILL ID ${claim}`)
+  }
+  expect((await simulate(increments(true, setup), OPTIONS)).verdict).toBe("holds")
+  expect(claims.length).toBeGreaterThan(1)
+  expect(claims).not.toContain(undefined)
 })
 
 it("needs no FLUSHDB, and drops only the search indexes that an execution has created", async () => {

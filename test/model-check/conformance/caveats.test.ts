@@ -12,6 +12,7 @@ const KIT = { name: "checkSize", properties: {}, faults: [], cases: {}, limits: 
 
 /** A correct lock that runs some code after a refusal. */
 const lock = (onRefusal: () => void) => ({
+  sharedClient: false,
   store: () => new Documents<string>(),
   client: (db: Documents<string>, id: string) => ({
     tryAcquire: async () => await db.put("lock", id, { at: 0 }) || onRefusal(),
@@ -82,7 +83,7 @@ slow("an in-process lock does not exclude other programs, but passes as the stor
   const client = (mutex: Mutex) => ({ withLock: (section: any) => mutex.runExclusive(section) })
   await expect(checkLock({ sharedClient: true, store: () => ({}), client: () => client(new Mutex()) }, QUICK))
     .resolves.toMatchObject({ property: "mutualExclusion", report: expect.stringContaining("belongs in store") })
-  await assertLock({ store: () => new Mutex(), remote: { callbacks: false }, client }, QUICK)
+  await assertLock({ sharedClient: false, store: () => new Mutex(), remote: { callbacks: false }, client }, QUICK)
 })
 
 slow("a client may use a setImmediate that was saved earlier", async () => {
@@ -93,7 +94,9 @@ slow("a client may use a setImmediate that was saved earlier", async () => {
 })
 
 it("the address of another server is rejected without its password", () =>
-  expect(checkLock({ store: () => "mysql://me:secret@127.0.0.1", client: () => ({ withLock() {} }) })).rejects
+  expect(
+    checkLock({ sharedClient: false, store: () => "mysql://me:secret@127.0.0.1", client: () => ({ withLock() {} }) }),
+  ).rejects
     .toThrow(
       /^store returns a text or URL that does not start with postgres:\/\/ or redis:\/\/; return a client or a fake$/,
     ))

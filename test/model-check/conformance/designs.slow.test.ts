@@ -29,6 +29,8 @@ describe("a store that keeps its data between executions", () => {
   it.each(["tryAcquire", "acquire"])("is named as the cause, with %s", async (method) => {
     const kept = new Documents<string>()
     const check = checkLock({
+      remote: { ordered: true },
+      sharedClient: false,
       lease: 1_000,
       store: () => kept,
       client: (db, id) => ({

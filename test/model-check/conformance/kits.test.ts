@@ -22,6 +22,7 @@ import { leaseRow } from "./subjects/locks.ts"
 const QUICK = { effort: 0.02 }
 const store = (): Documents<string> => new Documents()
 const lock: LockSubject<Documents<string>, unknown> = {
+  sharedClient: false,
   store,
   client: (db, id) => ({ tryAcquire: () => db.put("lock", id, { at: 0 }), release: () => db.delete("lock") }),
 }
@@ -59,7 +60,7 @@ describe("the verdict of a kit", () => {
       "  limits:",
       "    A delay or pause lasts at most N ms, and a client waits about N ms for other holders.",
       "    Without a lease, no client crashes, no message is lost, and a hold lasts at most N ms.",
-      "    Each caller has a client of its own; if callers share one, add sharedClient: true.",
+      "    Each caller has a client of its own, as sharedClient: false declares.",
       "  For N further limits of this search, print the result's limits and assumptions.",
     ])
   })

@@ -41,10 +41,16 @@ class Lock implements LockUnderTest<string> {
   }
 }
 
-const lock: LockSubject<Documents<string>, string> = { lease: 1_000, store, client: (db) => new Lock(db) }
+const lock: LockSubject<Documents<string>, string> = {
+  lease: 1_000,
+  sharedClient: false,
+  detectsLoss: false,
+  store,
+  client: (db) => new Lock(db),
+}
 
 describe("the members isHeld, shared and withLock of a client with release", () => {
-  slow("are not called by default", async () => {
+  slow("are not called with detectsLoss: false", async () => {
     const { report, verdict } = await checkLock(lock, QUICK)
     expect(verdict).toBe("passed")
     expect(report).toContain("methods: tryAcquire, release\n")
@@ -57,6 +63,13 @@ describe("the members isHeld, shared and withLock of a client with release", () 
       client: (db) => Object.assign(new Lock(db) as LockUnderTest<string>, { isHeld: 1, shared: true, withLock: "" }),
     }, QUICK)
     expect(verdict).toBe("passed")
+  })
+
+  slow("include isHeld, in a second search, if detectsLoss is open", async () => {
+    const { detectsLoss: _, ...open } = lock
+    const { openFacts, report, verdict } = await checkLock(open, QUICK)
+    expect([verdict, openFacts?.map(({ name }) => name)]).toEqual(["incomplete", ["detectsLoss"]])
+    expect(report).toMatch(/add detectsLoss: false[^]*add detectsLoss: true[^]*isHeld of a returns true at/)
   })
 
   it("include isHeld with detectsLoss", async () => {
@@ -77,6 +90,7 @@ describe("a store", () => {
 
   it("is one server if it has methods, even if it contains a pool", async () => {
     const { verdict } = await checkOptimisticLock({
+      sharedClient: false,
       store: () => ({
         pool: { Client: Object, connect() {}, options: {}, value: 0 },
         async swap(old: number, next: number) {

@@ -22,13 +22,19 @@ describe("atomicWrites", () => {
       },
     }, { effort: 0.003, ...options })
 
-  it("is assumed by default, and a result names the keys for which that has mattered", async () => {
+  it("is an assumption if it is true, and a result names the keys for which that has mattered", async () => {
     const assumption = "No node crashes between consecutive writes of one step ('ballot', 'value'); " +
       "{ atomicWrites: false } lifts this."
-    const { assumptions, report } = await check({})
+    const { assumptions, report } = await check({ atomicWrites: true })
     expect(report).toContain(`  assumptions:\n    ${assumption}`)
     expect(assumptions?.filter((one) => one.includes("writes of one step"))).toEqual([assumption])
     expect((await check({ without: ["crash"] })).report).not.toContain("atomicWrites")
+  })
+
+  it("is tried with both values if it is open", async () => {
+    const { report, verdict } = await check({ effort: 0.004, without: ["lost", "late"] })
+    expect(verdict).toBe("incomplete")
+    expect(report).toMatch(/If not, add atomicWrites: true to the options.\n[^]*had written 'ballot', but not yet/)
   })
 
   it("lets a node crash between two writes if it is false", async () => {

@@ -15,7 +15,8 @@ const RARE =
 
 describe.each([...commits, ...consensus, ...stores, ...rafts, pipelinedRaft])("$name", ({ bugs, check }) => {
   it("passes", async () => {
-    expect((await check(undefined, { effort: all ? 3 : 0.05 })).report).toMatch(/^\w+ passed/)
+    const options = all ? { effort: 3 } : { effort: 0.05, atomicWrites: true }
+    expect((await check(undefined, options)).report).toMatch(/^\w+ passed/)
   })
 
   const tried = Object.entries(bugs).filter(([bug]) => all || !RARE.test(bug))

@@ -142,7 +142,9 @@ for event in map(json.loads, sys.stdin):
 
   it("is separated from the preceding one by a crash only with atomicWrites: false", async () => {
     const twice = `[{"type": "save", "key": key, "value": 1} for key in "ab"]`
-    expect((await check(twice, {})).report).toMatch(/no violation[^]*consecutive writes of one step \('a', 'b'\)/)
+    expect((await check(twice, { atomicWrites: true })).report).toMatch(
+      /no violation[^]*consecutive writes of one step \('a', 'b'\)/,
+    )
     expect((await check(twice, { atomicWrites: false })).report).toMatch(/had written 'a', but not yet written 'b'/)
   })
 

@@ -227,6 +227,7 @@ export const fencedLease: Reference = (seed, options) => {
   const server = seed("server", fencedLeaseServer(11))
   const process = seed("c", fencedLeaseClient({ server: "server", resource: "resource" }, 10))
   return checkLock({
+    sharedClient: false,
     lease: 1_000,
     store: () => hostProcess(server, { name: "server" }),
     // The kit's critical section takes the place of the resource.
@@ -248,6 +249,7 @@ export const redlock: Reference = (seed, options) => {
   const nodes = ["0", "1", "2"]
   const [node, process] = [seed("n", redlockNode(11, "disk")), seed("c", redlockClient(nodes, 2, 10, "unbounded", 1))]
   return checkLock({
+    sharedClient: false,
     lease: 1_000,
     store: () => nodes.map((name) => hostProcess(node, { name })),
     client: (stores, name) => {
@@ -272,6 +274,7 @@ export const optimisticLock: Reference = (seed, options) => {
   const record = seed("store", optimisticStore("version"))
   const clients = new Map<number, AnyProcess>()
   return checkOptimisticLock({
+    sharedClient: false,
     store: () => hostProcess(record, { name: "store" }),
     client: (store) => ({
       read: async () => (await Promise.resolve(store.state())).value,

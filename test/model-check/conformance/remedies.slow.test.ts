@@ -13,6 +13,7 @@ const [port] = await freePorts(1)
 /** A correct lock that first runs some code. */
 const lockWith = (first: (db: any) => unknown, subject: object = {}) =>
   checkLock({
+    sharedClient: false,
     store: () => new Documents<string>(),
     client: (db, id) => ({
       tryAcquire: async () => (await first(db), db.put("lock", id, { at: 0 })),

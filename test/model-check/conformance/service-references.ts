@@ -105,6 +105,7 @@ export const outbox = (seed: Seed, options?: KitOptions) => {
   }
   const consumer = seed("consumer", keyedService({ object, immediate: true, keyScope: "global" }))
   return checkOutbox({
+    relays: 1,
     store: () => {
       let { state } = service.start
       return {

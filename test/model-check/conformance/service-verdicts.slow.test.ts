@@ -24,7 +24,13 @@ describe.each([...sagas, ...outboxes])("$name", ({ bugs, check }) => {
   })
 })
 
-const outbox = { store: () => ({}), service: () => () => {}, relay: () => () => {}, committed: () => [] }
+const outbox = {
+  relays: 1,
+  store: () => ({}),
+  service: () => () => {},
+  relay: () => () => {},
+  committed: () => [],
+}
 const saga = { store: () => ({}), orchestrator: () => ({ run() {} }) }
 
 describe("the saga and outbox kits", () => {
@@ -61,6 +67,7 @@ describe("the saga and outbox kits", () => {
 
   it("wait for a slow consumer, and for the long lease of a relay that polls quickly", async () => {
     const { report } = await checkOutbox({
+      relays: 1,
       store: () => new Log<number | null>(),
       service: (db) => (order) => db.put(order, 0),
       relay: (db, publish) => async () => {
@@ -129,14 +136,16 @@ describe("the balancer kit", () => {
     expect(property).toBe("fairShare")
   })
 
-  it("calls no method with another meaning, and says that no backend has changed", async () => {
+  it("asks about a method with another meaning, and then says that no backend has changed", async () => {
     const create = (backends: Array<{ name: string; weight: number }>) => {
       const slots = backends.flatMap(({ name, weight }) => Array<string>(weight).fill(name))
       let next = 0
       const unrelated = (backend: URL) => expect.unreachable(backend.host)
       return { pick: () => slots[next++ % slots.length], setWeight: unrelated, release: unrelated }
     }
-    const { limits } = await checkBalancer({ policy: "weightedRoundRobin", create }, { effort: 0.1 })
+    const subject = { policy: "weightedRoundRobin", create } as const
+    expect((await checkBalancer(subject, { effort: 0.02 })).report).toMatch(/incomplete[^]*add dynamicWeights: false/)
+    const { limits } = await checkBalancer({ ...subject, dynamicWeights: false }, { effort: 0.02 })
     expect(limits?.join()).toMatch(/add dynamicWeights: true.*no method setHealth/)
     await expect(checkBalancer({ policy: "roundRobin", dynamicWeights: true, create }))
       .rejects.toThrow("needs a weighted policy")

@@ -58,7 +58,14 @@ const TIMELY = { without: ["pause", "late"] } as const
 
 export const semaphore: Reference = (seed, options) => {
   const { clientOf, store } = sharedLock(seed, (held) => held.length < 2)
-  const subject = { lease: 1_000, permits: 2, detectsLoss: true, store, client: clientOf("permit") }
+  const subject = {
+    lease: 1_000,
+    permits: 2,
+    detectsLoss: true,
+    sharedClient: false,
+    store,
+    client: clientOf("permit"),
+  }
   return checkLock(subject, { ...TIMELY, ...options })
 }
 
@@ -66,6 +73,7 @@ export const readerWriterLock = (seed: Seed, options?: Parameters<Reference>[1],
   const { clientOf, store } = sharedLock(seed, admits)
   const [reader, writer] = [clientOf("read"), clientOf("write")]
   return checkLock({
+    sharedClient: false,
     lease: 1_000,
     detectsLoss: true,
     sharedMode: true,

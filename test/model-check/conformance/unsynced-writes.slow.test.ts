@@ -55,7 +55,7 @@ describe("a crash", () => {
         }
         return { ping: () => "v1", propose: () => peers[0].ping().catch(() => "v1") }
       },
-    }, { effort: 0.004, ...options })
+    }, { effort: 0.004, atomicWrites: true, ...options })
     expect(verdict).not.toBe("violated")
     return [...found].toSorted()
   }

@@ -682,7 +682,7 @@ describe("the definition of a function", () => {
       defined("(n) => { if (n < 0) throw 1; return n + 1 }"),
       /proved.*Calls\s+of\s+grow\s+are\s+assumed\s+to\s+be\s+pure,\s+and\s+to\s+agree/,
     ],
-    [defined("(n) => { if (n > 900) throw 1; return n + 1 }"), /unknown.*no failure after "a input up"/],
+    [defined("(n) => { if (n > 900) throw 1; return n + 1 }"), /unknown.*the absence of a failure in "a input up": \w/],
     [defined("(n) => n + 1", "n === 900 ? -1 : n + 1"), /not-inductive.*n = 900.*the focus trusts/],
   ])("is trusted and tested, and its precondition is proved: %#", async (text, report) => {
     expect(proofText(await plainResultFor(text)).replaceAll(/\s+/g, " ")).toMatch(report)

@@ -1,10 +1,17 @@
 /**
- * Lists everything that a scenario can do.
+ * Lists everything that a scenario can do, and says whether a test accepts it.
  *
  * @module
  */
-import { expect } from "vitest"
-import { type FaultBudgets, simulate, type World } from "../../../model-check/simulation/index.ts"
+import { expect, vi } from "vitest"
+import {
+  assertSimulation,
+  type FaultBudgets,
+  type Scenario,
+  simulate,
+  type SimulationOptions,
+  type World,
+} from "../../../model-check/simulation/index.ts"
 
 /** A scenario that writes a log. */
 export type Logging = (world: World, log: (entry: unknown) => void) => unknown
@@ -19,4 +26,11 @@ export const logsOf = async (faults: FaultBudgets, setUp: Logging): Promise<Arra
   }, { faults })
   expect(report).toMatch(/^holds/)
   return [...logs].toSorted()
+}
+
+/** The message with which a test fails although it accepts an incomplete search, or else "passes". */
+export const lenientOutcome = async (scenario: Scenario, options?: SimulationOptions): Promise<string> => {
+  const { mockRestore } = vi.spyOn(process, "emitWarning").mockImplementation(() => {})
+  const outcome = assertSimulation(scenario, { ...options, allowIncomplete: true })
+  return outcome.then(() => "passes", (error: Error) => error.message).finally(mockRestore)
 }

@@ -1,8 +1,8 @@
-import { Clock, Effect, Fiber, Schema } from "effect"
+import { Clock, Effect, Fiber, Option, Schema, Struct } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { majority, multiPaxos } from "../../../src/consensus/index.ts"
-import { fifo, machine, named, sampled, system, unordered } from "../../../src/index.ts"
+import { fifo, machine, named, sampled, type SequentialObject, system, unordered } from "../../../src/index.ts"
 import * as protocols from "../../../src/replication/index.ts"
 import { askOf, type RunnableSystem, serve, type ServedNode } from "../../../src/runtime/index.ts"
 import { reaching } from "../../support/reaching.ts"
@@ -19,31 +19,35 @@ const object = {
 const servers = ["s1", "s2", "s3"]
 const operations = sampled(Schema.String, ["a"])
 const client = { operations, requests: "unbounded" } as const
-const service = { object, clients: [client], network: fifo() }
-const watched = { ...service, detector: "unreliable" } as const
 const network = unordered({ loss: "unbounded" })
+const serviceOf = (object: SequentialObject<any, any, any>) => ({ object, clients: [client], network: fifo() })
 
-const services = {
-  multiPaxos: multiPaxos({
-    object,
-    operations,
-    quorums: majority(servers),
-    rounds: servers.map(() => "unbounded"),
-    requests: ["unbounded"],
-    network,
-  }),
-  raft: protocols.raftCluster({ ...service, servers, seeking: {}, network }),
-  raftWithExpiry: protocols.raftCluster({ ...service, servers, maxSessions: 1 }),
-  failover: protocols.failover({ ...watched, servers }),
-  primaryBackup: protocols.primaryBackup({ ...watched, servers }),
-  chain: protocols.chainReplication({ ...watched, servers, reads: "asUpdates" }),
-  viewstamped: protocols.viewstampedReplication({
-    ...watched,
-    replicas: servers,
-    recovery: "viewOnDisk",
-    network: unordered(),
-  }),
+const servicesOf = (object: SequentialObject<any, any, any>) => {
+  const service = serviceOf(object)
+  const watched = { ...service, detector: "unreliable" } as const
+  return {
+    multiPaxos: multiPaxos({
+      object,
+      operations,
+      quorums: majority(servers),
+      rounds: servers.map(() => "unbounded"),
+      requests: ["unbounded"],
+      network,
+    }),
+    raft: protocols.raftCluster({ ...service, servers, seeking: {}, network }),
+    raftWithExpiry: protocols.raftCluster({ ...service, servers, maxSessions: 1 }),
+    failover: protocols.failover({ ...watched, servers }),
+    primaryBackup: protocols.primaryBackup({ ...watched, servers }),
+    chain: protocols.chainReplication({ ...watched, servers, reads: "asUpdates" }),
+    viewstamped: protocols.viewstampedReplication({
+      ...watched,
+      replicas: servers,
+      recovery: "viewOnDisk",
+      network: unordered(),
+    }),
+  }
 }
+const services = servicesOf(object)
 
 /** Starts a process. s1 wins the election, and nothing is suspected. */
 const started = (runnable: RunnableSystem, name: string, storeOf: StoreOf) => {
@@ -105,6 +109,27 @@ describe.each(Object.entries<RunnableSystem>(services))("a client of %s", (_, ru
   })
 })
 
+describe.each(Struct.keys(services))("an object of %s", (name) => {
+  it.each([0, 1_000])("may change a state with %i other values in place", (length) => {
+    const inPlace = {
+      initial: { names: [] as Array<string>, other: Array.from({ length }, () => 0) },
+      apply: (state: { names: Array<string> }, operation: string) => {
+        state.names.push(operation)
+        if (operation === "throw") throw new Error("no such item")
+        return [state, state.names] as const
+      },
+    }
+    const runnable: RunnableSystem = servicesOf(inPlace)[name]
+    return inMemory(Effect.fn(function*(storeOf) {
+      const others = runnable.definition.processes.filter((process) => process.name !== "c1")
+      yield* Effect.forEach(others, (process) => started(runnable, process.name, storeOf))
+      const ask = yield* askOf(yield* started(runnable, "c1", storeOf), inPlace)
+      const results = yield* Effect.forEach(["a", "throw", "b"], (operation) => Effect.option(ask(operation)))
+      expect([results.map(Option.getOrNull), inPlace.initial.names]).toEqual([[["a"], null, ["a", "b"]], []])
+    }))
+  })
+})
+
 it("does not answer a request with the reply of an overdue timer", () =>
   inMemory(Effect.fn(function*(storeOf) {
     const { input, next, process, reply, setTimer } = machine({
@@ -136,7 +161,7 @@ describe("askOf", () => {
 
   it("reports a failed operation, a result that is too large, and the end of the client's requests", () => {
     const single = protocols.raftCluster({
-      ...service,
+      ...serviceOf(object),
       servers: ["s1"],
       seeking: {},
       clients: [{ operations, requests: 3 }],

@@ -183,6 +183,7 @@ describe.concurrent("a peer outage", () => {
 
   it.each<readonly [string, Options, string, string]>([
     ["while connecting", { secret }, "", "no connection after 2000 ms"],
+    ["after the greeting", {}, "", "no connection after 2000 ms"],
     ["on an established connection", {}, "\n", "no heartbeat for 2000 ms"],
   ])(
     "is detected by a timeout %s",
@@ -195,25 +196,6 @@ describe.concurrent("a peer outage", () => {
         })
       ),
   )
-
-  it("is not reported for a server of release 0.3.0, which sends no heartbeats", () =>
-    onLoopback(({ log, mock, network }) =>
-      Effect.gen(function*() {
-        let received = ""
-        yield* mock(createServer((socket) => drained(socket).on("data", (bytes) => received += bytes)))
-        const sent = Transport.use(({ send }) =>
-          Effect.gen(function*() {
-            yield* send("a", "b", "one")
-            yield* until(Effect.sync(() => received !== ""))
-            yield* Effect.sleep(2_500)
-            yield* send("a", "b", "two")
-            yield* until(Effect.sync(() => received.endsWith("two\n")))
-          })
-        )
-        yield* Effect.provide(sent, network({ peerTimeout: 2_000 }))
-        expect([received, log.lines]).toEqual([`{"touchstone":1,"system":"notes","from":"a","to":"b"}\none\ntwo\n`, []])
-      })
-    ))
 })
 
 it("logs once that a peer rejects its questions, although each has another stamp", () =>

@@ -23,6 +23,7 @@ it("a process that cannot start reports why, and releases its port and log", asy
   const p1 = await run(transfer, options)
   expect(await startError({})).toContain("is used by another process")
   expect(await startError({ directory: join(folder, "other") })).toContain(`cannot listen on 127.0.0.1:${one}: `)
+  expect(await startError({ directory: "data" })).toContain("a log needs an absolute path")
   writeFileSync(join(folder, "file"), "")
   expect(await startError({ directory: join(folder, "file") })).toContain("the store failed to open: ")
   expect(await startError({ name: "p2", peers: { ...peers, p2: "nowhere" } })).toBe(

@@ -66,6 +66,17 @@ describe("a service with idempotency keys", () => {
     run.timeout("service", "work")
     expect(run.states.get("service")).toMatchObject({ object: 7, done: [{ request: [7] }] })
   })
+
+  it("undoes the changes in place of an operation that throws", () => {
+    const object = {
+      initial: { balance: 0 },
+      apply: (state: { balance: number }) => [state, --state.balance < 0 && fail()] as const,
+    }
+    const run = new HandDriven(idempotencyKey({ object, requests: [{ key: "k", request: 1 }], network }).definition)
+    run.settle()
+    run.timeout("service", "work")
+    expect(run.states.get("service")).toMatchObject({ object: { balance: 0 }, done: [{ key: "k" }] })
+  })
 })
 
 describe("an outbox", () => {
@@ -87,6 +98,13 @@ describe("an outbox", () => {
     expect(run.states.get("service")).toMatchObject({ lastId: 1, committed: [], outbox: [], open: [] })
   })
 
+  it("stores the original order, although eventOf changes its argument", () => {
+    const eventOf = (items: any) => items.pop()
+    const run = new HandDriven(transactionalOutbox({ orders: [[7]], eventOf, object: account, network }).definition)
+    for (const input of ["begin", "commit"]) choose(run, "service", input, { order: [7] })
+    expect(run.states.get("service")).toMatchObject({ committed: [[7]], outbox: [{ event: 7 }] })
+  })
+
   it("sends an event again until the consumer no longer throws", () => {
     const run = committing(-1, 5)
     const relay = (): number => {
@@ -103,6 +121,14 @@ it.each(FAILING)("a call fails if the service's answer gives %s", (_, answer) =>
   const message = { _tag: "Call", caller: "c1", id: 1, request: null }
   run.dispatch("s", { _tag: "Message", message }, "c1")
   expect(run.inTransit).toMatchObject([{ to: "c1", message: { _tag: "Failed", id: 1 } }])
+})
+
+it("a repeated call gets the same answer, although answer changes its argument", () => {
+  const answer = (items: any) => items.pop()
+  const run = new HandDriven({ processes: [named("s", fallibleService({ outages: 0, answer }))] })
+  const message = { _tag: "Call", caller: "c1", id: 1, request: [1, 2] }
+  for (let copy = 0; copy < 2; copy++) run.dispatch("s", { _tag: "Message", message }, "c1")
+  expect(run.inTransit).toMatchObject([{ message: { result: 2 } }, { message: { result: 2 } }])
 })
 
 describe.each([
@@ -136,6 +162,19 @@ describe.each([
     const run = new HandDriven(shopOf(take, { ...charge, does }).definition)
     begin(run, "order")
     expect([run.answers, run.states.get("stock").kept]).toEqual([[{ saga: "order", outcome: "undone" }], 1])
+  })
+
+  it("lets a step and its compensation change the data in place, and undoes a rejected step's changes", () => {
+    const noting = (note: string) => (notes: Array<string>) => notes.push(note) > 0 ? notes : undefined
+    const order: ReadonlyArray<SagaStep> = [
+      { name: "take", service: "stock", does: noting("taken"), undoes: noting("returned") },
+      { name: "charge", service: "payment", does: (notes) => void noting("charged")(notes) },
+    ]
+    const services = { stock: [], payment: [] }
+    const run = new HandDriven(systemOf({ sagas: { order }, services, network }).definition)
+    begin(run, "order")
+    expect([run.states.get("stock").kept, run.states.get("payment").kept]).toEqual([["taken", "returned"], []])
+    expect(services).toEqual({ stock: [], payment: [] })
   })
 
   const unlessLow = (left: number): number => left < 5 ? fail() : left + 1

@@ -2,7 +2,7 @@
  * The lines that a connection carries besides messages.
  *
  * The client starts with a greeting. The server responds with an empty line, and repeats that as a heartbeat; before it
- * closes the connection, it says why. Servers up to release 0.3.0 never write, and their clients discard what they read.
+ * closes the connection, it says why.
  *
  * @module
  */

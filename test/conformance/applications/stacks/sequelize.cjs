@@ -10,3 +10,7 @@ exports.deposit = (isFixed) =>
   })
 
 exports.query = (text) => db.query(text)
+
+exports.openAll = (ids) => Wallet.bulkCreate(ids.map((id) => ({ id, balance: 10 })), { ignoreDuplicates: true })
+
+exports.close = () => db.close()

@@ -193,9 +193,10 @@ describe("the unreduced search", () => {
 
   it.each<[string, Scenario, SimulationOptions]>([
     ["a fault may affect", sharing(increment, 1), { faults: { lost: 1 } }],
-    ["processes share a connection during", sharing((pool) => pool.query("begin")), {}],
+    ["processes share a connection during", sharing((pool) => pool.query("select pg_try_advisory_lock(1)")), {}],
   ])("takes over, because %s", async (reason, scenario, options) => {
     const [full, declared] = [await explore(scenario, options), await explore(scenario, { ...options, ...ISOLATED })]
+    expect(declared.reason).toBeUndefined()
     expect(declared).toMatchObject({ verdict: "holds", bound: full.bound })
     expect(declared.assumed).toEqual(full.assumed)
     expect((await explore(scenario, { ...options, ...ISOLATED, maxExecutions: 2 })).report)
@@ -215,11 +216,11 @@ describe("the unreduced search", () => {
     }
     const { replay, report } = await explore(scenario, { ...ISOLATED, faults: { crash: 1 } })
     expect(report).toMatch(/^violated[^]*b crashes with a/)
-    // An old token does not say that the search has given `isolated` up.
-    for (const token of [replay!, replay!.replace(/^10::/, "")]) {
-      for (const options of [{}, ISOLATED]) {
-        expect((await explore(scenario, { ...options, replay: token })).replay).toBe(token)
-      }
+    for (const options of [{}, ISOLATED]) {
+      expect((await explore(scenario, { ...options, replay: replay! })).replay).toBe(replay)
+      // An old token does not say that the search has given `isolated` up.
+      const old = await explore(scenario, { ...options, replay: replay!.replace(/^11::\w+:/, "") })
+      expect(old.report).toMatch(/^violated[^]*b crashes with a/)
     }
   })
 })

@@ -47,3 +47,30 @@ it("prints the results that wait for an unfinished proof after Ctrl-C", async ()
     stdout: expect.stringMatching(/^second\n.*1 of 3 proved; interrupted/s),
   })
 })
+
+it("prints the counterexample to induction after Ctrl-C during the search for a real violation", async () => {
+  // Only that search gets this deep. Its thread has reported the counterexample before, but the pipe may be faster.
+  const folder = written({
+    "counter.js": `${IMPORTS}
+const { input, next, process: role } = machine({ durable: { n: Schema.Int, m: Schema.Int } })
+const counter = role({ initial: { n: 0, m: 0 }, inputs: { up: input((s) => next({ n: s.n + 1, m: s.m + s.n })) } })
+const isSymbolic = import.meta.url.includes("?symbolic")
+const hang = (n) => {
+  if (n !== 400) return true
+  const sleep = (time) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, time)
+  sleep(500)
+  process.getBuiltinModule("node:fs").writeSync(2, "searching")
+  sleep()
+}
+export const sum = proof({ name: "sum", module: import.meta.url }, (any) => {
+  const { always } = any.system({ processes: [named("a", counter)] })
+  return { positive: always("", (v) => v.state("a").m >= 0 && (isSymbolic || hang(v.state("a").n))) }
+})`,
+  })
+  const { child, run } = start("prove", fileURLToPath(new URL("counter.js", folder)))
+  child.stderr!.on("data", (text: string) => text.includes("searching") && child.kill("SIGINT"))
+  expect(await run).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(/positive is false after "a input up".*was interrupted.*0 of 1 proved; interrupted/s),
+  })
+})

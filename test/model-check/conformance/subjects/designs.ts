@@ -75,6 +75,8 @@ export const lockDesigns = [
     "never believes in its lease": "progress",
   }, (bug, options) =>
     checkLock({
+      remote: { ordered: true },
+      sharedClient: false,
       lease: LEASE,
       store: async () => new Leases(bug),
       token: ({ token }) => token,
@@ -107,6 +109,8 @@ export const lockDesigns = [
     },
     (bug, options) =>
       checkLock({
+        remote: { ordered: true },
+        sharedClient: false,
         lease: LEASE,
         renews: true,
         detectsLoss: true,
@@ -137,6 +141,8 @@ export const lockDesigns = [
       { "deletes its key, and still believes in it": "mutualExclusion" },
       (bug, options) =>
         checkLock({
+          remote: { ordered: true },
+          sharedClient: false,
           lease: LEASE,
           renews: true,
           detectsLoss: true,
@@ -173,6 +179,8 @@ export const lockDesigns = [
     { "releases any owner's lock": "mutualExclusion" },
     (bug, options) =>
       checkLock({
+        remote: { ordered: true },
+        sharedClient: false,
         lease: LEASE / 4,
         store: () => new Documents<string>(),
         client: (db) => ({
@@ -192,6 +200,7 @@ export const lockDesigns = [
     "keeps the owner in the shared client": "mutualExclusion",
   }, (bug, options) =>
     checkLock({
+      remote: { ordered: true },
       lease: LEASE,
       sharedClient: true,
       store: () => new Leases(),
@@ -217,7 +226,14 @@ export const lockDesigns = [
     ONE_TTL,
     (bug, options) =>
       checkLock(
-        { lease: LEASE, permits: 3, store: () => new Leases(bug, 3), client: (leases) => clientOf(leases) },
+        {
+          remote: { ordered: true },
+          sharedClient: false,
+          lease: LEASE,
+          permits: 3,
+          store: () => new Leases(bug, 3),
+          client: (leases) => clientOf(leases),
+        },
         options,
       ),
   ),
@@ -226,6 +242,8 @@ export const lockDesigns = [
     { "lets a waiter in after 10 s": "mutualExclusion" },
     (bug, options) =>
       checkLock({
+        remote: { ordered: true },
+        sharedClient: false,
         permits: 3,
         store: () => new Leases(bug, 3),
         client: (leases, id) => ({
@@ -243,6 +261,7 @@ export const lockDesigns = [
     "names the readers of a client alike": "mutualExclusion",
   }, (bug, options) =>
     checkLock({
+      remote: { ordered: true },
       lease: LEASE,
       sharedMode: true,
       sharedClient: true,
@@ -260,6 +279,7 @@ export const lockDesigns = [
     "trusts its lease 3 % too long": "mutualExclusion",
   }, (bug, options) =>
     checkLock({
+      remote: { ordered: true },
       lease: LEASE,
       store: () => new Documents<string>(),
       client: (db, id) => {
@@ -290,6 +310,7 @@ export const lockDesigns = [
     },
     (bug, options) =>
       checkLock({
+        remote: { ordered: true },
         lease: LEASE,
         store: () => new Documents<string>(),
         client: (db) => {
@@ -316,6 +337,7 @@ export const lockDesigns = [
     { "deletes the key unconditionally": "mutualExclusion" },
     (bug, options) =>
       checkLock({
+        remote: { ordered: true },
         lease: LEASE,
         store: () => new Documents<string>(),
         client: (db) => {
@@ -344,6 +366,7 @@ export const lockDesigns = [
     { "counts its lease from the reply": "mutualExclusion" },
     (bug, options) =>
       checkLock({
+        remote: { ordered: true },
         lease: LEASE,
         store: () => {
           let leader = { id: "", until: 0 }
@@ -376,6 +399,8 @@ export const optimisticLockDesigns = [
     "takes an unchanged version after an error for a conflict": "noEffectOnConflict",
   }, (bug, options) =>
     checkOptimisticLock({
+      remote: { ordered: true },
+      sharedClient: false,
       store: () =>
         Effect.map(Ref.make({ value: 0, version: 0 }), (ref) => ({
           row: Ref.get(ref),
@@ -406,6 +431,7 @@ export const handlerDesigns = [
     "keeps a failed request in the map": "progress",
   }, (bug, options) =>
     checkIdempotency({
+      remote: { ordered: true },
       recovers: true,
       retention: DAY,
       store: (ship) => {
@@ -427,6 +453,7 @@ export const handlerDesigns = [
     "returns its own receipt for a duplicate": "sameResponse",
   }, (bug, options) =>
     checkIdempotency({
+      remote: { ordered: true },
       recovers: true,
       store: () => {
         const orders: Array<{ key: string; id: string }> = []

@@ -22,6 +22,7 @@ export const leaseRow = family("a row with an expiry time", {
   "uses the clock as its token": "fencing",
 }, (bug, options) =>
   checkLock({
+    sharedClient: false,
     lease: 8_000,
     store: () => new Documents<number>(),
     client: (db) => ({
@@ -48,6 +49,7 @@ export const leaseRow = family("a row with an expiry time", {
 
 const renewed = (renews: boolean) => (bug: string | undefined, options = {}) =>
   checkLock({
+    sharedClient: false,
     lease: 3_000,
     renews,
     store,
@@ -92,6 +94,7 @@ export const locks = [
     { "removes a stale file that was just replaced": "mutualExclusion" },
     (bug, options) =>
       checkLock({
+        sharedClient: false,
         lease: 5_000,
         renews: true,
         store: () => new Documents<number>(),
@@ -114,6 +117,7 @@ export const locks = [
     "sets the expiry in a second call": "progress",
   }, (bug, options) =>
     checkLock({
+      sharedClient: false,
       lease: 30_000,
       store,
       client: (db, id) => ({
@@ -136,6 +140,7 @@ export const locks = [
     "keeps the votes of a failed attempt": "progress",
   }, (bug, options) =>
     checkLock({
+      sharedClient: false,
       lease: 2_000,
       store: () => [store(), store(), store()],
       client: (servers) => {
@@ -158,6 +163,7 @@ export const locks = [
     "gives up without leaving the queue": "progress",
   }, (bug, options) =>
     checkLock({
+      sharedClient: false,
       store: () => {
         const queue: Array<() => void> = []
         return {

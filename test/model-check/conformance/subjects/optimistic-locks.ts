@@ -18,6 +18,7 @@ export const optimisticLocks = [
     "always expects a new document": "progress",
   }, (bug, options) =>
     checkOptimisticLock({
+      sharedClient: false,
       store: () => new Documents<number>(),
       client: (db) => ({
         read: () => Effect.promise(() => db.get("n")).pipe(Effect.map(({ value = 0 }) => value)),
@@ -39,6 +40,7 @@ export const optimisticLocks = [
     "reads the length after the value": "noLostUpdate",
   }, (bug, options) =>
     checkOptimisticLock({
+      sharedClient: false,
       store: () => {
         const events = [0]
         const modulus = bug === "compares one bit of the length" ? 2 : Infinity
@@ -64,6 +66,7 @@ export const optimisticLocks = [
     { "gives up silently after ten attempts": "noLostUpdate" },
     (bug, options) =>
       checkOptimisticLock({
+        sharedClient: false,
         store: () => new Documents<number>(),
         client: (db) => ({
           read: async () => (await db.get("n")).value ?? 0,
@@ -82,6 +85,7 @@ export const optimisticLocks = [
     { "keeps the cache after a conflict": "progress" },
     (bug, options) =>
       checkOptimisticLock({
+        sharedClient: false,
         store: () => new Documents<number>(),
         client: (db) => {
           let cached: { value?: number; revision: number } | undefined

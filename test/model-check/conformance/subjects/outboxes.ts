@@ -58,6 +58,7 @@ class Database {
 }
 
 const base = {
+  relays: 1,
   store: () => new Database(),
   remote: { callbacks: false },
   committed: (db: Database) => db.orders(),

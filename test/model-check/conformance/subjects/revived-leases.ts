@@ -60,6 +60,7 @@ const clientOf = (table: ReturnType<typeof tableOf>, renews: boolean, detectsLos
 const leases = (name: string, { detectsLoss = false, permits = 1, renews = false, sharedMode = false }) =>
   family(name, { "revives a lost lease": "mutualExclusion" }, (bug, options) =>
     checkLock({
+      sharedClient: false,
       lease: LEASE,
       detectsLoss,
       permits,

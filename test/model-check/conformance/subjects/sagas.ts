@@ -49,6 +49,7 @@ export const backward = family("a saga that recovers backward", {
   "always aborts": "nonTriviality",
 }, (bug, options) =>
   checkSaga({
+    remote: { ordered: true },
     store: () => new Log<number>(),
     orchestrator: (log, steps) => {
       let shared = 0
@@ -108,6 +109,7 @@ const forward = family("a saga that recovers forward, with its own participants"
   "waits between its check and its effect": "once",
 }, (bug, options) =>
   checkSaga({
+    remote: { ordered: true },
     store: () => new Log<Position>(),
     participant: ({ apply, disk, undo }) => {
       const records = bug === "keeps its records in memory" ? new Map<string, unknown>() : disk
@@ -168,6 +170,7 @@ export const sagas = [
     "takes a saga from the log while it works on it": "progress",
   }, (bug, options) =>
     checkSaga({
+      remote: { ordered: true },
       store: () => new Log<Position & { failures: number }>(),
       orchestrator: (log, steps) => {
         const advance = async (id: string, row: Position & { failures: number }) => {
@@ -198,6 +201,7 @@ export const sagas = [
     "compensates only the steps that have answered": "whole",
   }, (bug, options) =>
     checkSaga({
+      remote: { ordered: true },
       ordered: false,
       store: () => new Log<null>(),
       orchestrator: (log, steps) => {
@@ -225,6 +229,7 @@ export const sagas = [
     "aborts if the pivot does not answer": "inOrder",
   }, (bug, options) =>
     checkSaga({
+      remote: { ordered: true },
       steps: ["reserve", "charge", "notify"],
       pivot: "charge",
       store: () => new Log<null>(),
@@ -250,6 +255,7 @@ export const sagas = [
     "does not record a completion": "nonTriviality",
   }, (bug, options) =>
     checkSaga({
+      remote: { ordered: true },
       store: () => new Log<{ status: string; updated: number }>(),
       orchestrator: (log, steps) => {
         const save = (id: string, status: string) => log.put(id, { status, updated: Date.now() })

@@ -52,6 +52,7 @@ const redisLock = family("tutorials/redis-lock", {
   "needs-longer": "mutualExclusion",
 }, (bug, options) =>
   checkLock({
+    sharedClient: false,
     // A client that does not watch its lease trusts the lock for longer than the key lives, or for ever.
     ...bug !== "does-not-notice" && { lease: bug === "needs-longer" ? 20_000 : 10_000 },
     store: () => new Documents<string>(),
@@ -173,6 +174,7 @@ export const manualDesigns: ReadonlyArray<Family> = [
     { "takes it a moment later": "mutualExclusion" },
     (bug, options) =>
       checkLock({
+        sharedClient: false,
         lease: 1_000,
         store: () => new Documents<string>(),
         client: (db) => ({

@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { type OpenFolder, openFolder } from "../../../../model-check/engine/checkpoint/checkpoint-folder.ts"
 import { latestCheckpoint, Part } from "../../../../model-check/engine/checkpoint/checkpoint.ts"
+import { CURRENT, LATEST_RELEASE, RELEASE, RULES } from "../../../../model-check/engine/checkpoint/stored-rules.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
@@ -70,7 +71,7 @@ const checkpointed = (
     threads,
     source: { module: new URL("../threads/random-source.ts", import.meta.url).href, model: model.name, given },
     sizes,
-    folder: openFolder(folder, storedIdentityOf(model, options)),
+    folder: openFolder(folder, storedIdentityOf(model, options, { [RULES]: CURRENT, [RELEASE]: LATEST_RELEASE })),
   })
 
 /** Simulates a crash: the process writes nothing more. */

@@ -81,7 +81,7 @@ describe("the result of a simulation of nodes", () => {
     const { warnings = [] } = await simulate((world) => {
       const nodes = world.cluster<any>("n", 2, ({ id }) => ({
         lead: () => id === 0 || Promise.reject(new Error("follower")),
-        log: () => Promise.reject(new ReferenceError("logger is not defined")),
+        log: () => Promise.reject(new TypeError("the entry is no string")),
       }))
       world.process("test", async () => {
         for (const { local } of nodes) await Promise.allSettled([local.lead(), local.log()])

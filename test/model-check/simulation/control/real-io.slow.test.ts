@@ -257,15 +257,18 @@ it("leaves no patch behind after a simulation without real I/O or a deadlock", a
 })
 
 describe("other real I/O", () => {
-  it("of a handler works, with a warning that names its address", async () => {
+  it.each([
+    [true, "holds", "realIo"],
+    [false, "incomplete", "undeclaredServer"],
+  ])("of a handler works, and the result names its address (reliable: %s)", async (reliable, expected, kind) => {
     await using real = await listening()
     await using shop = await listening()
     const { verdict, warnings } = await simulate((world) => {
-      world.fetch(async () => new Response(await bodyOf(get(real.origin))), { origin: shop.origin })
+      world.fetch(async () => new Response(await bodyOf(get(real.origin))), { origin: shop.origin, reliable })
       world.process("a", async () => expect(await (await fetch(shop.origin)).text()).toBe("real"))
     })
-    expect(verdict).toBe("holds")
-    expect(warnings).toMatchObject([{ kind: "realIo", target: `127.0.0.1:${real.port}` }])
+    expect(verdict).toBe(expected)
+    expect(warnings).toMatchObject([{ kind, target: `127.0.0.1:${real.port}` }])
   })
 
   it.each(["before", "after"])("of a handler is refused %s a call that is still in flight", async (order) => {

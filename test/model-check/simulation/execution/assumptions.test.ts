@@ -69,21 +69,15 @@ describe("a scenario in which nothing interleaves", () => {
       .toThrow(/^incomplete.*no process ever called db. The code must use the client that world.remote returns.*$/)
   })
 
-  it("passes with a warning if it has none", async () => {
+  it("passes with a warning if it has none, and its processes are synchronous", async () => {
     using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {})
     await assertSimulation(calling(nothing, [once, once]))
-    const { report, warning } = await assertSimulation((world) =>
-      ["a", "b"].forEach((name) => world.process(name, nothing))
+    const { report, warnings } = await assertSimulation((world) =>
+      ["a", "b"].forEach((name) => world.process(name, () => {}))
     )
     expect(report).toMatch(/^holds.*\nWarning: nothing interleaved.*world.remote/)
-    expect(warn.mock.calls).toEqual([[warning, "SimulationWarning"]])
+    expect(warn.mock.calls).toEqual([[warnings![0].message, "SimulationWarning"]])
   })
-})
-
-it.each([null, 0, "", undefined])("passes a final check that returns %j, and warns only of null", async (value) => {
-  const { verdict, warning = "" } = await simulate((world) => (calling(nothing, [once])(world), () => value))
-  expect(verdict).toBe("holds")
-  expect(warning).toMatch(value === null ? /^the final check returns null, which passes/ : /^$/)
 })
 
 describe("the tasks of a remote", () => {

@@ -57,7 +57,7 @@ it.each<[string, () => Promise<unknown>]>([
 })
 
 describe("a lease that outlasts every delay", () => {
-  const LEASE = 300_000
+  const LEASE = 86_400_000
 
   it.each<[string, (world: World) => () => number]>([
     ["was granted in the setup", () => ((start) => () => Date.now() - start)(Date.now())],

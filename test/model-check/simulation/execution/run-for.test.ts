@@ -127,6 +127,19 @@ describe("world.runFor", () => {
     expect(result.warnings).toBeUndefined()
   })
 
+  it.each([[30_000, false], [Infinity, true]])(
+    "lets a teardown poll for a minute at most: %d ms",
+    async (duration, isAbandoned) => {
+      const { verdict, warnings = [] } = await simulate((world) => {
+        world.runFor(0)
+        world.teardown(async () => {
+          for (let waited = 0; waited < duration; waited += 100) await sleep(100)
+        })
+      })
+      expect([verdict, warnings.some(({ kind }) => kind === "abandonedTeardown")]).toEqual(["holds", isAbandoned])
+    },
+  )
+
   it("names an abandoned teardown, in a pass and in the error that its skipped clean-up causes", async () => {
     const run = (cleanup: "separate" | "after the stop") => {
       let rows = 0

@@ -103,7 +103,7 @@ describe.each(STREAMS)("the streamed response of %s", (_, create) => {
   describe.each(READERS)("to %s", (__, read) => {
     it.each(["lost", "crash"])("fails before or after its headers with the fault %s", async (fault) => {
       const logs = await logsOf({ [fault]: 1 }, (world, log) => {
-        world.fetch(create(), { origin })
+        world.fetch(create(), { origin, restart: create })
         world.process("a", () => read(log).then(log, () => log("fails")), { reliable: fault === "crash" })
       })
       expect(logs).toEqual(["fails", "headers ab", "headers fails"])

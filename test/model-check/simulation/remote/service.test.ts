@@ -28,14 +28,14 @@ describe.each([{}, { stateless: true }])("a handler with the options %j", (optio
 
   it("is spared if it is reliable, and the result says that nothing crashed", async () => {
     expect(await simulate(webhook({ ...options, reliable: true }), { faults: { crash: 1 } })).toMatchObject({
-      report: expect.stringMatching(/^holds in all schedules \(1 execution; no faults\)/),
+      report: expect.stringMatching(/^incomplete: no violation in 1 execution, but .*faults.crash/),
       warnings: [{ kind: "unusedBudget", target: "crash" }],
     })
   })
 
   it("loses its timers in a crash", async () => {
     const logs = await logsOf({ crash: 1 }, (world, log) => {
-      world.fetch(() => (setTimeout(log, 5, "job"), ok()), options)
+      world.fetch(() => (setTimeout(log, 5, "job"), ok()), "stateless" in options ? options : { restart() {} })
       world.process("a", () => fetch(SHOP).then(() => log("accepted"), () => log("failed")), { reliable: true })
     })
     expect(logs).toEqual(["accepted", "accepted job", "failed"])
@@ -96,9 +96,9 @@ describe("the memory of a handler", () => {
       .toMatch(/^violated[^]*FAULT http crashes[^]*FAULT never sent: a ← http/)
   })
 
-  it("survives otherwise, which the result says", async () => {
-    expect((await simulate(deduplicating(false), { faults: { crash: 1 } })).assumptions)
-      .toEqual([expect.stringMatching(/^http crashes only while it waits, and keeps its memory/)])
+  it("would survive otherwise, so the result asks for restart", async () => {
+    expect(await simulate(deduplicating(false), { faults: { crash: 1 } }))
+      .toMatchObject({ verdict: "incomplete", reason: expect.stringContaining("{ restart: createApp }") })
   })
 
   it("is not blamed for a mutex that survives a crash", async () => {

@@ -39,8 +39,10 @@ it.each([
         runs.push({ outcomes, ...result })
       }
       const expected = bruteForce(program)
-      for (const { outcomes, verdict, violation, warning } of runs) {
-        const passed = warning?.startsWith("no process ever called") ? "incomplete" : "holds"
+      for (const { outcomes, reason, verdict, violation, warnings = [] } of runs) {
+        // A program may call no remote, or give a fault nothing to act on.
+        const gap = warnings.find(({ kind }) => kind === "noInterleaving" || kind === "unusedBudget")
+        const passed = gap !== undefined && reason === gap.message ? "incomplete" : "holds"
         expect(violation?.kind ?? verdict).toBe(expected.canDeadlock ? "deadlock" : passed)
         expect([...outcomes.difference(expected.outcomes)]).toEqual([])
         // The search stops at a deadlock.

@@ -66,7 +66,8 @@ describe("the options of a process", () => {
       const ping = world.remote("server", async () => {})
       world.process("a", () => ping(), { reliable: true })
     }, { faults: { lost: 1, late: 1, pause: 1, crash: 1 } })
-    expect(result).toMatchObject({ verdict: "holds", executions: 1 })
+    expect(result).toMatchObject({ verdict: "incomplete", executions: 1 })
+    expect(result.faults).toEqual({})
   })
 
   it("starts a probe after the last message, without faults", async () => {
@@ -110,7 +111,8 @@ describe("world.choose", () => {
     const { replay, violation } = await simulate(scenario, { search: "swarm" })
     expect(violation).toEqual({ kind: "property", property: "small", message: "[700]" })
     expect((await simulate(scenario, { replay: replay! })).violation).toEqual(violation)
-    await expect(simulate((world) => world.process("q", () => {}), { replay: replay! })).rejects.toThrow("does not fit")
+    const stale = await simulate((world) => world.process("q", () => {}), { replay: replay! })
+    expect(stale.warnings).toContainEqual(expect.objectContaining({ kind: "staleToken" }))
   })
 })
 

@@ -134,5 +134,7 @@ describe("a fault budget rejects", () => {
     expect(() => three({ pause: { total: 1, atonce: 1 } as {} as { total: 1 } })).toThrow(/unknown key atonce/)
     const group = { of: ["a"], most: 1 } as {} as { of: ReadonlyArray<string>; maxConcurrent: number }
     expect(() => three({ pause: { total: 1, domains: [group] } })).toThrow(/unknown key most in a group of pause/)
+    const planned = { of: ["a"], atOnce: 1, totals: 1 }
+    expect(() => plan({ pause: { total: 2, groups: [planned] } }, names)).toThrow(/unknown key totals in a group/)
   })
 })

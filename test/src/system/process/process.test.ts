@@ -203,6 +203,11 @@ describe("a machine", () => {
     )
   })
 
+  it("needs no messages, and rejects any that are not a Schema", () => {
+    expect(machine({ durable: { x: Schema.Int } }).process({ initial: { x: 0 } }).messages).toBe(Schema.Never)
+    expect(() => machine({ messages: ["Ping"] as never })).toThrow("the messages of a machine must be a Schema")
+  })
+
   it("rejects a field that is declared twice", () => {
     expect(() => machine({ ...few, durable: { x: Schema.Int } })).toThrow(
       new InvalidDefinition({ reason: "the field x of a process is both durable and volatile" }),

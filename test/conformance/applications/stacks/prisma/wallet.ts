@@ -11,3 +11,8 @@ export const deposit = (isFixed: boolean): Promise<void> =>
   })
 
 export const query = (text: string): Promise<unknown> => prisma.$executeRawUnsafe(text)
+
+export const openAll = (ids: ReadonlyArray<number>): Promise<unknown> =>
+  prisma.wallet.createMany({ data: ids.map((id) => ({ id, balance: 10 })), skipDuplicates: true })
+
+export const close = (): Promise<void> => prisma.$disconnect()

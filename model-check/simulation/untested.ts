@@ -1,0 +1,42 @@
+/**
+ * The warnings of a search without a violation, some of which show that it has not tested what its scenario says.
+ *
+ * @module
+ */
+import { Struct } from "effect"
+import type { SimulationWarning } from "./base/simulation-warning.ts"
+import { FAULTS } from "./scheduling/options.ts"
+import type { Progress } from "./search/progress.ts"
+
+/** Whether a limit may have ended the search before it has tried a fault. */
+const isUntried = ({ bound, offered, session: { settings } }: Progress, fault: typeof FAULTS[number]): boolean =>
+  // A duplicate is chosen in the middle of a step.
+  settings.search === "random" && fault !== "duplicate" ? offered.has(fault) : !bound
+
+const unusedBudgets = (progress: Progress, limit: string | undefined): ReadonlyArray<SimulationWarning> => {
+  const { faults, session: { settings } } = progress
+  return FAULTS.filter((fault) => settings.faults[fault] > 0 && faults[fault] === undefined).map((target) => {
+    const isEarly = limit !== undefined && isUntried(progress, target)
+    const remedy = isEarly
+      ? "The search may need a higher limit to reach it."
+      : "It spares reliable processes, and needs a call or a timer to act on. If none applies, pass " +
+        `{ faults: { ${target}: 0 } }.`
+    const message = `the fault of faults.${target} happened in no execution. ${remedy}`
+    return { kind: "unusedBudget", target, message, ...!isEarly && { prevents: "pass" } }
+  })
+}
+
+/**
+ * Lists them with causes before their effects: a handler that would keep its memory may leave a crash budget unused.
+ *
+ * @param limit - the limit that has ended the search, if any.
+ */
+export const warningsOfSearch = (progress: Progress, limit: string | undefined): ReadonlyArray<SimulationWarning> => {
+  const { facts, hasFibers, passed, session: { assumptions, warnings } } = progress
+  // A scenario with fibers needs no remote, but one that has remotes must call them.
+  const vacuity = passed > 0 && (assumptions.isDisconnected || !hasFibers) ? assumptions.warning : undefined
+  const all = [...vacuity ? [vacuity] : [], ...warnings.list(true), ...unusedBudgets(progress, limit)]
+  // A kit judges the coverage of all its searches together, and the second search is only a sample.
+  const isJudged = passed > 0 && !assumptions.isOfKit && !facts.splitsWrites
+  return isJudged ? all : all.map((warning) => Struct.omit(warning, ["prevents"]))
+}

@@ -1,0 +1,109 @@
+import assert from "node:assert"
+import { createServer } from "node:http"
+import { runInThisContext } from "node:vm"
+import { describe, expect, it } from "vitest"
+import { type FetchOptions, type Scenario, simulate } from "../../../model-check/simulation/index.ts"
+import { lenientOutcome } from "./outcomes.ts"
+
+type Take = () => Promise<boolean>
+
+/** Two processes compete for one ticket. */
+const competing = (body: (take: Take) => Promise<unknown>, check?: () => unknown): Scenario => (world) => {
+  let tickets = 1
+  const take = world.remote("db", async () => tickets-- > 0)
+  for (const name of ["a", "b"]) world.process(name, () => body(take))
+  return check
+}
+
+const ignore = (): void => {}
+
+describe("a final check", () => {
+  it.each([null, 0, "", Number.NaN])("that returns %o is asked what it means", async (value) => {
+    expect(await lenientOutcome(competing((take) => take(), () => value)))
+      .toMatch(/^incomplete: the final check returns .*return true or nothing[^]*a → db/)
+  })
+
+  it.each([undefined, true, 1, []])("that returns %o passes", async (value) => {
+    expect(await simulate(competing((take) => take(), () => value))).toMatchObject({ verdict: "holds" })
+  })
+})
+
+describe("an expectation that fails", () => {
+  const expecting = async (take: Take): Promise<void> => expect(await take()).toBe(true)
+
+  it("is no pass if the code catches its error", async () => {
+    expect(await lenientOutcome(competing((take) => expecting(take).catch(ignore))))
+      .toMatch(/^incomplete: an expectation .*world.fail[^]*throws at test.*open-failures.test.ts:\d+: AssertionError/)
+  })
+
+  it("is a violation if a clean-up only delays its error", async () => {
+    expect(await simulate(competing((take) => expecting(take).finally(() => take()))))
+      .toMatchObject({ verdict: "violated", violation: { kind: "error" } })
+  })
+
+  it("does not hide a violation of the same execution", async () => {
+    expect(await simulate(competing((take) => expecting(take).catch(ignore), () => false)))
+      .toMatchObject({ verdict: "violated", violation: { kind: "check" } })
+  })
+
+  it("is not confused with an application's own class of that name", async () => {
+    class AssertionError extends Error {
+      constructor() {
+        super("sold out")
+        Error.captureStackTrace(this)
+      }
+    }
+    expect(await lenientOutcome(competing(async (take) => await take() || new AssertionError()))).toBe("passes")
+  })
+})
+
+describe("an assertion that a server turns into a status", () => {
+  const selling = (status: number, options?: FetchOptions): Scenario => (world) => {
+    let tickets = 1
+    const take = world.remote("db", async () => tickets-- > 0)
+    const sell = (): Promise<number> => take().then((isTaken) => assert(isTaken)).then(() => 201, () => status)
+    world.fetch(createServer((_, response) => void sell().then((code) => response.writeHead(code).end())), options)
+    for (const name of ["a", "b"]) world.process(name, () => fetch("http://shop.test"))
+  }
+
+  it("is asked about if that is 500", async () => {
+    expect(await lenientOutcome(selling(500)))
+      .toMatch(/^incomplete: .*refusesByAssertion: true.*refusesByAssertion: false[^]*http throws at test/)
+  })
+
+  it.each([[true, "holds"], [false, "violated"]])("gets a verdict with refusesByAssertion: %s", async (is, verdict) => {
+    expect(await simulate(selling(500, { refusesByAssertion: is }))).toMatchObject({ verdict })
+  })
+
+  it("passes if that is 409", async () => {
+    expect(await simulate(selling(409))).toMatchObject({ verdict: "holds" })
+  })
+
+  it("is not blamed for the status 500 of a later request", async () => {
+    const { verdict } = await simulate((world) => {
+      world.fetch(async ({ method }) => {
+        if (method === "GET") return new Response(null, { status: 500 })
+        await Promise.resolve().then(() => assert.fail("bad input")).catch(ignore)
+        return new Response(null, { status: 422 })
+      })
+      world.process("a", () => fetch("http://shop.test", { method: "PUT" }).then(() => fetch("http://shop.test")))
+    })
+    expect(verdict).toBe("holds")
+  })
+})
+
+describe("a ReferenceError of a remote that its caller catches", () => {
+  const catching = (method: () => unknown): Scenario => (world) => {
+    const find = world.remote("db", async () => method())
+    world.process("a", () => find().catch(ignore))
+  }
+
+  it("is a violation if a variable does not exist", async () => {
+    expect((await simulate(catching(() => runInThisContext("misspelt")))).report)
+      .toMatch(/^violated[^]*misspelt is not defined/)
+  })
+
+  it("passes if the program has thrown it", async () => {
+    expect(await lenientOutcome(catching(() => Promise.reject(new ReferenceError("no such user"))))).toBe("passes")
+  })
+})

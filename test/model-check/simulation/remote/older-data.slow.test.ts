@@ -1,0 +1,78 @@
+import { execFileSync } from "node:child_process"
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { get } from "node:http"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { DatabaseSync } from "node:sqlite"
+import { setTimeout as sleep } from "node:timers/promises"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
+import { bodyOf, listening } from "../loopback.ts"
+import { DESTRUCTIVE, HARMLESS, UNDATED } from "./older-files.ts"
+
+const HOUR = 3_600_000
+
+describe("a file that is older than the test, at a future date", () => {
+  let root: string
+  let outcomes: Record<string, string>
+
+  beforeAll(() => {
+    root = mkdtempSync(join(tmpdir(), "older-"))
+    for (const name of [...Object.keys({ ...DESTRUCTIVE, ...HARMLESS }), UNDATED]) {
+      mkdirSync(join(root, name))
+      writeFileSync(join(root, name, "data"), "precious")
+      const db = new DatabaseSync(join(root, name, "notes.db"))
+      db.exec(`pragma synchronous = off; create table notes as select ${Date.now()} as at`)
+      db.close()
+    }
+    const program = join(import.meta.dirname, "older-files.ts")
+    outcomes = JSON.parse(execFileSync(process.execPath, ["--no-warnings", program, root], { encoding: "utf8" }))
+  })
+  afterAll(() => rmSync(root, { recursive: true }))
+
+  const contentsOf = (name: string): [string, number] => {
+    const db = new DatabaseSync(join(root, name, "notes.db"))
+    const notes = db.prepare("select * from notes").all()
+    db.close()
+    return [readFileSync(join(root, name, "data"), "utf8"), notes.length]
+  }
+
+  it.each(Object.keys(DESTRUCTIVE))("survives %s, which ends the simulation", (name) => {
+    expect(outcomes[name]).toMatch(/^escaped: the code .*older.* at a future date.*; (give it|open it read-only)/)
+    expect(contentsOf(name)).toEqual(["precious", 1])
+  })
+
+  it(`survives ${UNDATED}`, () => {
+    expect(outcomes[UNDATED]).toMatch(/^escaped: the code changes data.*that date is the replay token's/)
+    expect(contentsOf(UNDATED)).toEqual(["precious", 1])
+  })
+
+  it.each(Object.keys(HARMLESS))("allows %s", (name) => {
+    expect(outcomes[name]).toBe("holds")
+  })
+
+  it("gets what is appended to it, and keeps its fresh rows", () => {
+    expect(contentsOf("appendFileSync")[0]).toMatch(/^precious!+$/)
+    expect(contentsOf("a sweep of SQLite at the present")[1]).toBe(1)
+  })
+})
+
+describe("an undeclared server behind a remote", () => {
+  const reaching = (origin: string, time: number, by: string): Scenario => (world) => {
+    const store = world.remote("store", () => bodyOf(get(origin, { agent: false })))
+    const fake = world.remote("fake", async () => "")
+    world.process("ann", () => sleep(time).then(() => by === "a process" ? store() : fake()))
+    return async () => void (by === "the final check" && await store())
+  }
+
+  it.each(["a process", "the final check"])("gets no request of %s after more than two hours", async (by) => {
+    await using server = await listening()
+    await expect(simulate(reaching(server.origin, 2 * HOUR + 1, by))).rejects.toMatchObject({
+      reason: "escaped",
+      message: expect.stringMatching(`reaches 127.0.0.1:${server.port} at a future date.*world.server, use a fake`),
+    })
+    expect(server.seen).toEqual({ connections: 0, requests: 0 })
+    expect((await simulate(reaching(server.origin, 2 * HOUR, by))).verdict).toBe("holds")
+    expect(server.seen.requests).toBeGreaterThan(0)
+  })
+})

@@ -1,0 +1,118 @@
+/**
+ * Ways to change a file that is older than the process. `older-data.slow.test.ts` creates the files, and then runs this
+ * module as a program, which prints the outcome of each.
+ *
+ * @module
+ */
+import fs from "node:fs"
+import { devNull } from "node:os"
+import { join } from "node:path"
+import { DatabaseSync } from "node:sqlite"
+import { setTimeout as sleep } from "node:timers/promises"
+import {
+  type Scenario,
+  simulate,
+  type SimulationOptions,
+  type World,
+} from "../../../../model-check/simulation/index.ts"
+
+const DAY = 86_400_000
+
+/** It runs in a folder with the file `data`, and the SQLite database `notes.db`. */
+type Case = (world: World) => ReturnType<Scenario>
+
+/** A store does some work after a while. */
+const after = (time: number, work: () => unknown): Case => (world) => {
+  const store = world.remote("store", async () => void await work())
+  world.process("ann", () => sleep(time).then(() => store()))
+}
+
+const later = (work: () => unknown): Case => after(DAY, work)
+
+const saveAtomically = (text: string): void => {
+  fs.writeFileSync("draft", text)
+  fs.renameSync("draft", "data")
+}
+
+const whileOpen = (flags: string, work: (descriptor: number) => unknown): Case => (world) => {
+  const descriptor = fs.openSync("data", flags)
+  world.teardown(() => fs.closeSync(descriptor))
+  return later(() => work(descriptor))(world)
+}
+
+const sweepingNotes = (time: number, path: string, readOnly = false): Case => (world) => {
+  const db = new DatabaseSync(path, { readOnly })
+  world.teardown(() => db.close())
+  const statement = db.prepare(`${readOnly ? "select *" : "delete"} from notes where at < ?`)
+  return after(time, () => statement.run(Date.now() - DAY / 2))(world)
+}
+
+/** These would destroy the data. */
+export const DESTRUCTIVE: Record<string, Case> = {
+  unlinkSync: later(() => fs.unlinkSync("data")),
+  "promises.rm": later(() => fs.promises.rm("data")),
+  "rmSync of the folder": later(() => fs.rmSync(process.cwd(), { recursive: true })),
+  writeFileSync: later(() => fs.writeFileSync("data", "")),
+  "promises.writeFile": later(() => fs.promises.writeFile("data", "")),
+  copyFileSync: later(() => fs.copyFileSync("notes.db", "data")),
+  "a rename of the file": later(() => fs.renameSync("data", "trash")),
+  "an atomic save": later(() => saveAtomically("")),
+  "an atomic save after an earlier one": (world) => {
+    const save = world.remote("store", async (text: string) => saveAtomically(text))
+    world.process("ann", () => save("precious").then(() => sleep(DAY)).then(() => save("")))
+  },
+  "a write through a new link": later(() => (fs.symlinkSync("data", "link"), fs.writeFileSync("link", ""))),
+  "a write into the open file": whileOpen("r+", (descriptor) => fs.writeSync(descriptor, Buffer.from("x"), 0, 1, 0)),
+  "a truncation of the open file": whileOpen("r+", (descriptor) => fs.ftruncateSync(descriptor)),
+  "a call of the final check": (world) => {
+    const sweep = world.remote("store", async () => fs.unlinkSync("data"))
+    world.process("ann", () => sleep(DAY))
+    return () => sweep()
+  },
+  "a sweep of SQLite": sweepingNotes(DAY, "notes.db"),
+}
+
+/** These must hold. */
+export const HARMLESS: Record<string, Case> = {
+  "a deletion within the first minute": after(60_000, () => fs.rmSync("data", { force: true })),
+  appendFileSync: later(() => fs.appendFileSync("data", "!")),
+  "promises.appendFile": later(() => fs.promises.appendFile("data", "!")),
+  "an append to the open file": whileOpen("a", (descriptor) => fs.writeSync(descriptor, "!")),
+  "a new file in the older folder": later(() => (fs.writeFileSync("new", ""), fs.unlinkSync("new"))),
+  "an exclusive creation that fails": later(() => fs.promises.writeFile("data", "", { flag: "wx" }).catch(() => {})),
+  "a change of mode": later(() => fs.chmodSync("data", 0o600)),
+  "a write to the null device": later(() => fs.writeFileSync(devNull, "")),
+  "the test's own setup and teardown": async (world) => {
+    await sleep(DAY)
+    fs.writeFileSync("data", "seed")
+    world.teardown(() => fs.writeFileSync("data", ""))
+    world.process("ann", () => {})
+  },
+  "a sweep of SQLite at the present": sweepingNotes(0, "notes.db"),
+  "a query of a read-only SQLite": sweepingNotes(DAY, "notes.db", true),
+  "a sweep of a copy of SQLite": (
+    world,
+  ) => (fs.copyFileSync("notes.db", "copy.db"), sweepingNotes(DAY, "copy.db")(world)),
+}
+
+/** Printed by 0.18.0 for a scenario without a database, whose clock then started years ahead. */
+const UNDATED_TOKEN = "10::5:1:0.0.0.0.60000+::6st5ts"
+
+export const UNDATED = "a sweep under a token without a date"
+
+const undated: Case = (world) => {
+  void after(0, () => Date.now() - fs.statSync("data").mtimeMs > DAY && fs.unlinkSync("data"))(world)
+  return () => new Date().getUTCFullYear() !== 2035
+}
+
+const outcomeOf = (scenario: Scenario, options?: SimulationOptions): Promise<string> =>
+  simulate(scenario, options).then(({ verdict }) => verdict, ({ message, reason }) => `${reason}: ${message}`)
+
+if (process.argv[1] === import.meta.filename) {
+  const outcomes: Record<string, string> = {}
+  for (const [name, scenario] of Object.entries({ ...DESTRUCTIVE, ...HARMLESS, [UNDATED]: undated })) {
+    process.chdir(join(process.argv[2], name))
+    outcomes[name] = await outcomeOf(scenario, name === UNDATED ? { replay: UNDATED_TOKEN } : {})
+  }
+  console.log(JSON.stringify(outcomes))
+}

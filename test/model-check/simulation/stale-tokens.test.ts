@@ -1,0 +1,105 @@
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { assertSimulation, type Scenario, simulate } from "../../../model-check/simulation/index.ts"
+
+interface Version {
+  /** The calls that come first, and so renumber the later steps. */
+  readonly pings?: number
+  readonly losesUpdates?: boolean
+  /** Whether the plain schedule violates another property. */
+  readonly failsInOrder?: boolean
+}
+
+const counter = ({ failsInOrder, losesUpdates = true, pings = 0 }: Version): Scenario => (world) => {
+  let count = 0
+  const db = world.remote("db", { ping: async () => {}, get: async () => count, set: async (n: number) => count = n })
+  for (const name of ["a", "b"]) {
+    world.process(name, async () => {
+      for (let ping = 0; ping < (name === "a" ? pings : 0); ping++) await db.ping()
+      await db.set(await db.get() + 1)
+    })
+  }
+  return () => {
+    if (count === 2 && failsInOrder) world.fail("other", "the plain schedule fails")
+    if (count === 1 && losesUpdates) world.fail("counted", "an update is lost")
+  }
+}
+
+const STALE = { warnings: [{ kind: "staleToken" }] }
+
+const tokenOf = async (scenario: Scenario): Promise<string> => (await simulate(scenario)).replay!
+
+describe("a token whose schedule no longer exists", () => {
+  it("finds its own violation behind a simpler one, and prints a token that fits", async () => {
+    const changed = counter({ pings: 2, failsInOrder: true })
+    const found = await simulate(changed, { replay: await tokenOf(counter({ pings: 1 })) })
+    expect(found).toMatchObject({ violation: { property: "counted" }, ...STALE })
+    const again = await simulate(changed, { replay: found.replay! })
+    expect([again.schedule, again.warnings]).toEqual([found.schedule, undefined])
+  })
+
+  it("is no pass if only another violation is left", async () => {
+    const options = { replay: await tokenOf(counter({ pings: 1 })), allowIncomplete: true }
+    await expect(assertSimulation(counter({ losesUpdates: false, failsInOrder: true }), options))
+      .rejects.toThrow(/^incomplete.*another violation than that of the replay token: the plain schedule fails/)
+  })
+
+  it("searches with its own faults", async () => {
+    const retrying = (pings: number): Scenario => (world) => {
+      let charges = 0
+      const db = world.remote("db", { ping: async () => {}, charge: async () => ++charges })
+      world.process("a", async () => {
+        for (let ping = 0; ping < pings; ping++) await db.ping().catch(() => {})
+        await db.charge().catch(() => db.charge())
+      })
+      return () => charges === 1
+    }
+    const { replay } = await simulate(retrying(0), { faults: { lost: 1 } })
+    expect(await simulate(retrying(6), { replay: replay! })).toMatchObject({ verdict: "violated", ...STALE })
+  })
+
+  it("starts a swarm search with its own workload", async () => {
+    const drawing = (isBad: (drawn: number) => boolean, names: ReadonlyArray<string>): Scenario => (world) => {
+      const drawn = world.choose("drawn", fc.noShrink(fc.noBias(fc.nat())))
+      for (const name of names) world.process(name, () => isBad(drawn) && world.fail("small", `${drawn}`))
+    }
+    const { replay, violation } = await simulate(drawing(() => true, ["a"]), { search: "swarm", seed: 7 })
+    const changed = drawing((drawn) => `${drawn}` === violation!.message, ["b", "c"])
+    const result = await simulate(changed, { replay: replay! })
+    expect([result.violation, result.executions]).toEqual([violation, 1])
+    expect(result.warnings).toContainEqual(expect.objectContaining({ kind: "staleToken" }))
+  })
+})
+
+describe("a token of 0.18.0 with a plan for its timers", () => {
+  const withPlan = async (plan: string): Promise<string> =>
+    (await tokenOf(counter({}))).replace(/^11::\w+:/, `10::${plan}:`)
+
+  it.each([
+    ["8:t-1i0g.9x----9x.a2", "world.runFor(31000, { after: 70000 })"],
+    ["9:t-1i0g.9x-----9x", "world.runFor(101000)"],
+  ])("is searched for the time that it implies, which the result asks to state: %s", async (plan, call) => {
+    expect(await simulate(counter({}), { replay: await withPlan(plan) })).toMatchObject({
+      violation: { property: "counted" },
+      warnings: expect.arrayContaining([{ kind: "staleToken", message: expect.stringContaining(`setup: ${call}`) }]),
+    })
+  })
+
+  it("asks for no time that the scenario states", async () => {
+    const stating: Scenario = (world) => (world.runFor(1_000), counter({})(world))
+    const { report, violation } = await simulate(stating, { replay: await withPlan("7:t1jk----") })
+    expect([violation?.property, report.includes("add this to the setup")]).toEqual(["counted", false])
+  })
+
+  it("is replayed if the plan only names heartbeats", async () => {
+    const replay = await withPlan("7:t----9x")
+    expect(await simulate(counter({}), { replay })).toMatchObject({ violation: { property: "counted" }, replay })
+  })
+})
+
+it("reports a pass of a token's schedule as a replay only if the present scheduler has printed it", async () => {
+  const [replay, repaired] = [await tokenOf(counter({})), counter({ losesUpdates: false })]
+  expect((await simulate(repaired, { replay })).reason).toBe("one schedule was replayed, and it has no violation")
+  expect(await simulate(repaired, { replay: replay.replace(/^11::\w+:/, "10::") }))
+    .toMatchObject({ verdict: "holds", ...STALE })
+})

@@ -1,0 +1,101 @@
+import { Effect, Schema } from "effect"
+import { describe, expect, it } from "vitest"
+import { machine, named, system, unordered } from "../../../src/index.ts"
+import { collectedLog } from "./logged.ts"
+import { running, simulated, until } from "./simulated.ts"
+
+const initialOf = (size: number) => ({
+  count: 0,
+  items: ["a", "b"],
+  users: { ann: { visits: 0 }, bob: { visits: 0 } },
+  votes: new Set(["p1"]),
+  locks: new Map([["door", { holder: "p1" }]]),
+  since: new Date(0),
+  bytes: Uint8Array.of(1),
+  other: Array.from({ length: size }, () => 0),
+})
+
+/** Two processes that call `change` on their state: on the input `change`, and on the message that `ask` sends. */
+const changing = (change: (state: any) => unknown, size = 0) => {
+  const { input, next, process, send } = machine({
+    durable: {
+      count: Schema.Int,
+      items: Schema.Array(Schema.String),
+      users: Schema.Record(Schema.String, Schema.Struct({ visits: Schema.Int })),
+      votes: Schema.ReadonlySet(Schema.String),
+      locks: Schema.ReadonlyMap(Schema.String, Schema.Struct({ holder: Schema.String })),
+      since: Schema.Date,
+      bytes: Schema.Uint8Array,
+      other: Schema.Array(Schema.Int),
+    },
+    messages: Schema.TaggedStruct("Change", {}),
+  })
+  // The definition of a system tries each handler on the initial state.
+  let isDefined = false
+  const changed = (state: any) => {
+    if (isDefined) change(state)
+    return next({ ...state })
+  }
+  const rules = process({
+    initial: initialOf(size),
+    receive: { Change: changed },
+    inputs: {
+      change: input(changed),
+      count: input((state) => next({ ...state, count: state.count + 1 })),
+      ask: input((state) => next(state, send("b", { _tag: "Change" }))),
+    },
+  })
+  const both = system({ name: "changing", processes: [named("a", rules), named("b", rules)], network: unordered() })
+  isDefined = true
+  return running(both)
+}
+
+describe("a handler that changes its state in place", () => {
+  it.each<[string, (state: any) => unknown]>([
+    ["a field", (state) => state.count++],
+    ["a longer list", (state) => state.items.push("c")],
+    ["a shorter list", (state) => state.items.shift()],
+    ["a nested record", (state) => state.users.bob.visits++],
+    ["a deleted key", (state) => delete state.users.ann],
+    ["a Set", (state) => state.votes.add("p2")],
+    ["a Map", (state) => state.locks.delete("door")],
+    ["a value in a Map", (state) => state.locks.get("door").holder = "p2"],
+    ["a Date", (state) => state.since.setTime(1)],
+    ["bytes", (state) => state.bytes.fill(2)],
+  ])("fails its input, and has no effect: %s", (_, change) =>
+    simulated(Effect.gen(function*() {
+      const node = yield* changing(change).run("a")
+      yield* node.begin()
+      const { message } = yield* Effect.flip(node.choose("change"))
+      expect(message).toContain("the handler inputs.change of a changes its state in place")
+      expect(yield* node.state()).toEqual(initialOf(0))
+    })))
+
+  it("has no effect if it then throws", () =>
+    simulated(Effect.gen(function*() {
+      const node = yield* changing((state) => state.items.pop().missing()).run("a")
+      yield* node.begin()
+      expect((yield* Effect.flip(node.choose("change"))).message).toContain("missing is not a function")
+      expect(yield* node.state()).toEqual(initialOf(0))
+    })))
+
+  it("drops its message with an error", () => {
+    const { layer, lines } = collectedLog()
+    const program = Effect.gen(function*() {
+      const { run } = changing((state) => state.count++)
+      const [a, b] = [yield* run("a"), yield* run("b")]
+      yield* Effect.andThen(a.begin(), a.choose("ask"))
+      yield* until(Effect.sync(() => lines.some((line) => line.includes("b dropped a message from a"))))
+      expect(yield* b.state()).toEqual(initialOf(0))
+    })
+    return simulated(Effect.provide(program, layer))
+  })
+
+  it("is rejected on a large state too, whatever other handlers have run", () =>
+    simulated(Effect.gen(function*() {
+      const node = yield* changing((state) => state.items.push("c"), 3_000).run("a", {}, { trace: false })
+      yield* Effect.andThen(node.begin(), node.choose("count"))
+      expect((yield* Effect.flip(node.choose("change"))).message).toContain("changes its state in place")
+      expect(yield* node.state()).toEqual({ ...initialOf(3_000), count: 1 })
+    })))
+})
