@@ -21,10 +21,16 @@ const asShipped = (model: AnyModel): AnyModel => {
     ...own,
     rules,
     corrections,
+    // Each configuration was chosen with the rules that its report and its page list.
+    unstated: [],
     earlier: earlier.map((one) => ({ ...one, overridesProfile: false })),
     ...asDeployed !== undefined && { asDeployed: (derived: AnyModel) => asShipped(asDeployed(derived)) },
   }
-  return withSystemParts(model, { mayBeUnexercised: [], shipped })
+  const { withProperties } = model
+  return {
+    ...withSystemParts(model, { mayBeUnexercised: [], shipped }),
+    ...withProperties !== undefined && { withProperties: (properties) => asShipped(withProperties(properties)) },
+  }
 }
 
 /** Our numbers of walks are small, and were chosen for guided walks. So none of them is given up for a direct one. */

@@ -209,6 +209,7 @@ export const progressWithLeader = (
  *   operations: ["increment"],
  *   requests: [0],
  *   network: unordered({ duplication: "unbounded" }),
+ *   pacedRetransmission: false,
  *   recording: clientHistoryRecording,
  * })
  * const model = service.model({ electsLeader: electsLeader(service, definition) })

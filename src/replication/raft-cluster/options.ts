@@ -102,13 +102,13 @@ export interface RaftOptions extends SessionLimit, SessionRules {
   /**
    * Whether heartbeats carry no data, and a leader resends entries and snapshots only when a follower reports them
    * missing. Otherwise, data that takes longer than a heartbeat interval to transmit congests its link. Default: true
-   * with the profile `full`, except in a check with unbounded duplication.
+   * with the profile `full`. A check with unbounded duplication has no default.
    */
   readonly emptyHeartbeats?: boolean
   /**
    * Whether a new leader that has unapplied entries appends a no-op, which commits them (6.4). Otherwise they wait for
    * the next write. With `reads` or `changes`, every new leader appends one regardless. Its `request` is `null`.
-   * Default: true, except in a check with unbounded duplication.
+   * Default: true. A check with unbounded duplication has no default.
    */
   readonly leaderNoOp?: boolean
   /** Serves read-only operations without appending them to the log. By default they are logged like any other. */

@@ -34,13 +34,31 @@ const throwing = (error: Error): Stock =>
   })
 
 const onRaft = (object: Stock, specified = object): AnyModel => {
-  const cluster = raftCluster({ object, servers, terms, clients: [{ operations, requests }], network, recording })
+  const cluster = raftCluster({
+    object,
+    servers,
+    terms,
+    clients: [{ operations, requests }],
+    network,
+    recording,
+    emptyHeartbeats: false,
+    leaderNoOp: false,
+  })
   const { runsOnce } = raftClusterProperties(cluster, { object, terms })
   return cluster.model({ ...replicatedService(cluster, { object: specified, requests }), runsOnce })
 }
 const onPaxos = (object: Stock, specified = object): AnyModel => {
   const quorums = majority(servers)
-  const cluster = multiPaxos({ object, operations, quorums, rounds: [1], requests: [requests], network, recording })
+  const cluster = multiPaxos({
+    object,
+    operations,
+    quorums,
+    rounds: [1],
+    requests: [requests],
+    network,
+    recording,
+    pacedRetransmission: false,
+  })
   return cluster.model(replicatedLog(cluster, { servers, object: specified, requests }))
 }
 

@@ -63,9 +63,19 @@ const detector = "perfect"
 
 export const SERVICES: { readonly [name: string]: EntryPoint } = {
   atomicService: inside(({ served }) => system(atomicService.standing(new Shown("this test"))(served))),
-  raftCluster: inside(({ served }) => raftCluster({ ...served, servers: ["s1"], terms: { s1: 1 }, network })),
+  raftCluster: inside(({ served }) =>
+    raftCluster({ ...served, servers: ["s1"], terms: { s1: 1 }, network, emptyHeartbeats: false, leaderNoOp: false })
+  ),
   multiPaxos: inside(({ object, operations }) =>
-    multiPaxos({ object, operations, quorums: majority(["s1"]), rounds: [1], requests: [REQUESTS], network })
+    multiPaxos({
+      object,
+      operations,
+      quorums: majority(["s1"]),
+      rounds: [1],
+      requests: [REQUESTS],
+      network,
+      pacedRetransmission: false,
+    })
   ),
   viewstampedReplication: inside(({ served }) =>
     viewstampedReplication({ ...served, replicas: [...servers, "s3"], recovery: "viewOnDisk", detector, network })

@@ -53,10 +53,20 @@ export const SYSTEMS = {
       servers: ["s1"],
       terms: { s1: 1 },
       network,
+      emptyHeartbeats: false,
+      leaderNoOp: false,
       ...object.isQuery && { reads: { isRead: object.isQuery } },
     }),
   "Multi-Paxos": (object) =>
-    multiPaxos({ object, operations: ["op"], quorums: majority(["s1"]), rounds: [1], requests: [1], network }),
+    multiPaxos({
+      object,
+      operations: ["op"],
+      quorums: majority(["s1"]),
+      rounds: [1],
+      requests: [1],
+      network,
+      pacedRetransmission: false,
+    }),
 } satisfies { readonly [name: string]: (object: SequentialObject<any, any, any>) => unknown }
 
 /** The options of {@link load}. */

@@ -8,8 +8,10 @@ import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
 import { type AnyModel, fifo, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
+import { withSystemParts } from "../../../../src/model/system-parts.ts"
 import { raftCluster } from "../../../../src/replication/index.ts"
 import { rulesOf } from "../../../../src/system/rebuild/system-rules.ts"
+import { scratchFolder } from "../../../support/scratch-folder.ts"
 import { slow } from "../../../support/slow.ts"
 
 const network = unordered({ duplication: "unbounded" })
@@ -32,22 +34,43 @@ const rulesOff = ({ system }: AnyModel): ReadonlyArray<string> =>
   system!.shipped!.rules.flatMap(({ differences }) => differences.map(({ option }) => option))
 
 describe("paced retransmission under unbounded duplication", () => {
-  it("does not hide a candidate that waits forever", async () => {
-    const service = serviceWith({ requests: [0], faults: {} })
+  it("if turned off, does not hide a candidate that waits forever", async () => {
+    const service = serviceWith({ requests: [0], faults: {}, pacedRetransmission: false })
     const elects = service.deadlockFree((s: AnyState) => s.state.s1.role._tag === "Leader")
     const blocked = restricted("no promise arrives", (_, __, { envelope }) => envelope?.message._tag !== "Promise")
     const { verdict } = await Effect.runPromise(check(blocked(service.model(countingOnRepeats({ elects })))))
     expect(verdict).toBe("violated")
   })
 
-  slow("adds no states", async () => {
-    const service = serviceWith()
+  slow("if turned off, adds no states", async () => {
+    const service = serviceWith({ pacedRetransmission: false })
     const isAcknowledged = (s: AnyState): boolean =>
       [...s.network].some(({ message }) => message._tag === "HeartbeatAck")
     const finishes = service.deadlockFree((s: AnyState) => !isAcknowledged(s) || !s.state.c1.waiting)
     const report = await Effect.runPromise(check(service.model({ finishes }), { keepGoing: true, maxStates: 20_000 }))
     // Version 0.6.0 had the same result.
     expect(report).toMatchObject({ verdict: "violated", distinct: 1_096 })
+  })
+
+  it.each([
+    ["the system's model", serviceWith().model()],
+    ["a variant", restricted("any step", () => true)(serviceWith().model())],
+  ])("must be stated before %s is checked", async (_, model) => {
+    const { message } = await Effect.runPromise(Effect.flip(check(model)))
+    expect(message).toContain("pass the protocol { pacedRetransmission: false }")
+  })
+
+  it("need not be stated to replay a stored walk", async () => {
+    const report = await Effect.runPromise(check(serviceWith().model(), { search: "walk", replay: [0, 0] }))
+    expect(report.rules).toMatchObject([{ differences: [{ option: "pacedRetransmission", value: false }] }])
+  })
+
+  slow("need not be stated to resume a checkpoint that lacks it", async () => {
+    const [checkpoint, model] = [{ folder: scratchFolder({}) }, serviceWith().model()]
+    const released = withSystemParts(model, { shipped: { ...model.system!.shipped!, unstated: [] } })
+    const { distinct } = await Effect.runPromise(check(released))
+    expect((await Effect.runPromise(check(released, { checkpoint, maxStates: 20 }))).verdict).toBe("incomplete")
+    expect(await Effect.runPromise(check(model, { checkpoint }))).toMatchObject({ verdict: "holds", distinct })
   })
 
   it("is reported as off, also in a system that the user has assembled", () => {
@@ -92,8 +115,14 @@ describe("Raft under unbounded duplication", () => {
       ...options,
     }).model()
 
-  slow("has as many states as in version 0.6.0", async () => {
-    const report = await Effect.runPromise(check(modelWith({ profile: "full" }), { maxStates: 5_000 }))
+  it("asks for the rules that the program has not stated", async () => {
+    const { message } = await Effect.runPromise(Effect.flip(check(modelWith({ emptyHeartbeats: true }))))
+    expect(message).toContain("pass the protocol { leaderNoOp: false }")
+  })
+
+  slow("has as many states as in version 0.6.0 without the two rules", async () => {
+    const model = modelWith({ emptyHeartbeats: false, leaderNoOp: false })
+    const report = await Effect.runPromise(check(model, { maxStates: 5_000 }))
     expect(report).toMatchObject({ verdict: "holds", distinct: 2_524 })
   })
 
