@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { monitoredModel } from "../../spec/monitor.ts"
 import {
   andThen,
   type AnyModel,
@@ -238,4 +239,4 @@ export const showing = <S extends { readonly model: (properties: Properties) => 
   system: S,
   properties: Properties,
   property: string,
-): AnyModel => system.model(Object.fromEntries(known(properties, [property], "there is no property")))
+): AnyModel => monitoredModel(system, Object.fromEntries(known(properties, [property], "there is no property")))
