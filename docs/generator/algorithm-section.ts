@@ -5,8 +5,9 @@
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
+import { byEvent, changesBy, inPageOrder } from "./algorithm/events.ts"
 import { EXTENSIONS } from "./algorithm/extensions.ts"
-import type { Role, Rule } from "./algorithm/roles.ts"
+import type { Role } from "./algorithm/roles.ts"
 import type { Field } from "./algorithm/schemas.ts"
 import { variablesOf } from "./algorithm/variables.ts"
 import { code, codeMarkup, counted, folded, inline, type Section, section } from "./markup.ts"
@@ -20,21 +21,6 @@ export const STORAGE = {
   volatile: ["Volatile state", "reset by a crash"],
 }
 
-/** The words for a handler's key, in the order of the page. A name may follow them. */
-const EVENTS: { readonly [key: string]: string } = {
-  start: "On start",
-  inputs: "On input",
-  receive: "On message",
-  timers: "On timeout",
-  closed: "When a connection closes",
-  restart: "On recovery",
-  chances: "To draw at random",
-  choose: "To route a request",
-  release: "When a request ends",
-  join: "When a backend joins",
-  leave: "When a backend leaves",
-}
-
 const SEMANTICS =
   `A process handles one event at a time. An *input* is a request from its application. The rules for an event run in
 order, and do nothing unless their conditions hold. To *respond* is to send a message to the sender, with the fields that
@@ -45,11 +31,6 @@ const BALANCER_SEMANTICS =
   `Each request lists its candidates: the members that may serve it. One with a weight of 0 does not count. Without a
 candidate, no backend is chosen, and the state does not change.`
 
-/** A role with more rules has a heading for each of its files. */
-const MAX_UNGROUPED = 12
-
-const rankOf = ({ events }: Rule): number => Object.keys(EVENTS).indexOf(events[0].key)
-
 const isBalancer = ({ rules }: Role): boolean => rules.some(({ events }) => events[0].key === "choose")
 
 /** How the rules of these roles are to be read. */
@@ -58,16 +39,9 @@ export const semanticsOf = (roles: ReadonlyArray<Role>): ReadonlyArray<string> =
   ...roles.some(isBalancer) ? [BALANCER_SEMANTICS] : [],
 ]
 
-/** The events of a rule, as Markdown. */
-export const eventWords = ({ events }: Rule): string =>
-  Array.from(
-    Map.groupBy(events, ({ key }) => key),
-    ([key, same]) => {
-      // A wrapper's handler is found once for each use of the wrapper.
-      const names = new Set(same.flatMap(({ name = key }) => name === key ? [] : `\`${name}\``))
-      return `${EVENTS[key]} ${[...names].join(", ")}`.trimEnd()
-    },
-  ).join(" · ")
+/** Beside a server with extensions, a client is a detail, which a page folds. */
+export const isDetail = ({ name }: Role, roles: ReadonlyArray<Role>): boolean =>
+  name.endsWith("Client") && roles.some((role) => Object.hasOwn(EXTENSIONS, role.name))
 
 /** The anchor of a role on its page. */
 const idOf = ({ name }: Role): string => `role-${name}`
@@ -76,15 +50,20 @@ const idOf = ({ name }: Role): string => `role-${name}`
 const anchorOf = ({ helpers, name }: Role, word: string): string | undefined =>
   helpers.filter((helper) => helper.name === word).length === 1 ? `${name}.${word}` : undefined
 
-/** A rule or a definition beside its code. */
-const row = (role: Role, title: string, words: string, code: string, id?: string): string =>
-  `<div class="rule"${id === undefined ? "" : ` id="${id}"`}><p><b>${title}</b> ${words}</p>${
-    codeMarkup(code, "ts", (word) => code.includes(`${word}(`) ? anchorOf(role, word)?.replace(/^/, "#") : undefined)
+/** The paragraphs of an event's rules or of a definition, beside their code. */
+const row = (
+  role: Role,
+  title: string,
+  [first, ...others]: ReadonlyArray<string>,
+  code: string,
+  id?: string,
+): string => {
+  const urlOf = (word: string) => code.includes(`${word}(`) ? anchorOf(role, word)?.replace(/^/, "#") : undefined
+  const words = [`<b>${title}</b> ${first}`, ...others].map((paragraph) => `<p>${paragraph}</p>`).join("")
+  return `<div class="rule"${id === undefined ? "" : ` id="${id}"`}><div>${words}</div>${
+    code && codeMarkup(code, "ts", urlOf)
   }</div>`
-
-/** Rules in the order of their events. */
-export const inPageOrder = (rules: ReadonlyArray<Rule>): ReadonlyArray<Rule> =>
-  rules.toSorted((one, other) => rankOf(one) - rankOf(other))
+}
 
 /** The files that have the code of a role's basic rules. */
 export const filesOf = ({ rules }: Role): ReadonlyArray<string> => [
@@ -124,11 +103,15 @@ const partMarkup = (role: Role, id: string | undefined, render: Render): string 
         name === undefined ? "one for each process or call that it waits for, named after it" : code(name)
       ),
   )
-  const isGrouped = id === undefined && role.rules.length > MAX_UNGROUPED
-  const topics = Map.groupBy(rules, ({ topic }) => isGrouped ? topic : "")
-  const changes = inPageOrder(role.rules).flatMap((rule) =>
-    rule.changes.filter(({ name }) => name === id)
-      .map(({ meaning }) => `<div><dt><b>${inline(eventWords(rule))}</b></dt><dd>${render(meaning)}</dd></div>`)
+  const entries = byEvent(rules)
+  const rows = entries.map((entry) => {
+    // The code of a rule that several events share stands beside the first.
+    const fresh = entry.rules.filter((rule) => entries.find((one) => one.rules.includes(rule)) === entry)
+    const texts = entry.rules.map(({ text }) => render(text))
+    return row(role, inline(entry.title), texts, fresh.map(({ code }) => code).join("\n\n"))
+  })
+  const changes = byEvent(changesBy(role.rules, id)).map(({ rules, title }) =>
+    `<div><dt><b>${inline(title)}</b></dt><dd>${rules.map(({ text }) => render(text)).join("<br>")}</dd></div>`
   )
   return [
     ...Object.entries(STORAGE).map(([kind, [title, about]]) =>
@@ -141,10 +124,7 @@ const partMarkup = (role: Role, id: string | undefined, render: Render): string 
     id === undefined
       ? fieldsMarkup("Definitions", role.terms.map((term) => ({ ...term, type: "", parts: [] })), render)
       : "",
-    ...[...topics].flatMap(([topic, rules]) => [
-      `<h4>Rules${topics.size === 1 ? "" : `: ${topic.replaceAll("-", " ")}`}</h4>`,
-      ...inPageOrder(rules).map((rule) => row(role, inline(eventWords(rule)), render(rule.text), rule.code)),
-    ]),
+    rows.length === 0 ? "" : `<h4>Rules</h4>\n${rows.join("\n")}`,
     changes.length === 0 ? "" : `<h4>Changes to other rules</h4><dl class="fields">${changes.join("\n")}</dl>`,
   ].join("\n")
 }
@@ -186,7 +166,7 @@ const roleMarkup = (subject: Subject, role: Role, links: Links, isOpen: boolean)
         ? ""
         : `<details class="change"><summary>${counted(helpers.length, "definition")} that the code uses</summary>${
           helpers.map(({ name, text, ...helper }) =>
-            row(role, code(name), render(text), helper.code, anchorOf(role, name))
+            row(role, code(name), [render(text)], helper.code, anchorOf(role, name))
           ).join("\n")
         }</details>`,
     ].join("\n"),
@@ -221,15 +201,13 @@ export const algorithmSection = (
       titleMarkup({ ...role, title: role.title?.replace(/^./, (first) => first.toLowerCase()) })
     }</a>${definedBy === undefined ? "" : ` (of ${escaped(links.titles.get(definedBy) ?? definedBy)})`}`
   )
-  // Beside a server with extensions, a client is a detail.
-  const isLarge = roles.some(({ name }) => Object.hasOwn(EXTENSIONS, name))
   // Only a variant of another role has a title.
-  const isMain = ({ name, title }: Role): boolean => title === undefined && !(isLarge && name.endsWith("Client"))
+  const isMain = (role: Role): boolean => role.title === undefined && !isDetail(role, roles)
   const made = section(
     "algorithm",
     "Algorithm",
     roles.length <= 1 && own.length === roles.length ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`,
-    ...semanticsOf(own).map((words) => `<p class="quiet">${words}</p>`),
+    ...semanticsOf(own).map((words) => `<p class="quiet">${inline(words)}</p>`),
     own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`,
     own.map((role) => roleMarkup(subject, role, links, isMain(role))).join("\n"),
     variables === "" ? "" : folded(

@@ -1,18 +1,20 @@
 /**
- * The section "Why it works": a page's argument, followed by the properties and the bugs that it cites.
+ * The section "Why it works", and the lists of the properties and the bugs that its argument cites.
  *
  * @module
  */
 import { FAILURE_KINDS, kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { BUG, citationsOf, type CitedBug, type CitedProperty, PROPERTY } from "./citations.ts"
-import { blocks, labelled, list, literalWithCode, unwrapped } from "./markdown.ts"
+import { blocks, headed, labelled, list, literalWithCode, unwrapped } from "./markdown.ts"
 import { counted, proseMarkup, type Section, section } from "./markup.ts"
 import { explanation, sentence } from "./property-section.ts"
 import { scenarioWords } from "./result-section.ts"
 import { linked, type Links, type Subject } from "./subject.ts"
 
 const ARGUMENT = "Why it works"
+
+const CITED = "Properties and bugs in the argument"
 
 const anchorOf = (name: string): string => `why-${name.replaceAll(/\W+/g, "-").toLowerCase()}`
 
@@ -38,7 +40,7 @@ const bugItem = ({ configuration, name, property, steps, suite }: CitedBug, isEx
   const { label } = FAILURE_KINDS[kindOf(suite.page, configuration.name)]
   const description = scenarioWords({ suite }, configuration)
   return `${target(name)}**${label}:** ${isExplorable ? `[${description}](../explore.html?${path})` : description}. ` +
-    `This violates \`${property}\`${steps ? ` in ${counted(steps, "step")}` : ""}: \`npx touchstone check ${path}\`.`
+    `This violates \`${property}\`${steps ? ` in ${counted(steps, "step")}` : ""}: \`${path}\`.`
 }
 
 /** The argument, and the lists that its citations link to. Both are Markdown, with unresolved links to pages. */
@@ -52,28 +54,26 @@ const partsOf = (subject: Subject, links: Links, isExplorable: boolean) => {
   const cited = blocks(
     "These properties check the steps of the argument:",
     list(properties.map((one) => propertyItem(subject, links, one))),
-    "Each of these commands prints the run in which a property is violated:",
+    "To print the run in which a property is violated, pass its name to `npx touchstone check`:",
     list(bugs.map((one) => bugItem(one, isExplorable))),
   )
   return { cited, prose }
 }
 
-/** The section on a Markdown page, or "" if the page has no argument. */
-export const markdownArgument = (subject: Subject, links: Links): string => {
-  const parts = partsOf(subject, links, false)
-  return parts === undefined ? "" : blocks(`## ${ARGUMENT}`, parts.prose, parts.cited)
+/** The section on a Markdown page, and the lists for its evidence. Both are "" if the page has no argument. */
+export const markdownArgument = (subject: Subject, links: Links): readonly [argument: string, cited: string] => {
+  const { cited = "", prose = "" } = partsOf(subject, links, false) ?? {}
+  return [headed(`## ${ARGUMENT}`, prose), headed(`### ${CITED}`, cited)]
 }
 
-/** The section on the site. */
+/** The section on the site, which folds the lists. */
 export const argumentSection = (subject: Subject, links: Links): Section | undefined => {
   const parts = partsOf(subject, links, true)
   const render = (markdown: string): string => proseMarkup(linked(markdown, links))
   return parts && section(
     "why-it-works",
     ARGUMENT,
-    `<div class="prose argument">${
-      render(parts.prose)
-    }<details class="change"><summary>The properties and bugs that this argument cites</summary>${
+    `<div class="prose argument">${render(parts.prose)}<details class="change"><summary>${CITED}</summary>${
       render(parts.cited)
     }</details></div>`,
   )

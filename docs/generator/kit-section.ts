@@ -5,7 +5,8 @@
  * @module
  */
 import { readdirSync, readFileSync } from "node:fs"
-import { codeMarkup, folded, type Section, section } from "./markup.ts"
+import { blocks, collapsed, fenced, headed, list, unwrapped, urlOf } from "./markdown.ts"
+import { codeMarkup, folded, proseMarkup, type Section, section } from "./markup.ts"
 import { guidePath } from "./navigation.ts"
 import type { Subject } from "./subject.ts"
 
@@ -42,14 +43,41 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
   "Transactional outbox": ["service/transactional-outbox"],
 }
 
-const PROCESS_PORT = `In <code>port.ts</code>, let <code>createPort(role)</code> return your process. Its method
-<code>handle(event, now)</code> returns the messages that it sends, its replies and its pending timers, in the form
-of a step of <code>stepsOf</code>. In <code>roles</code>, keep only those that you have ported.
-Comparing steps cannot show that a message is sent before its state is synced to disk.`
+const PORT = "For a port: this reference as your oracle"
 
-const BALANCER_PORT = `In <code>port.ts</code>, let <code>createBalancer(pool)</code> return your balancer. Its methods
-<code>join</code> and <code>leave</code> change the members, and <code>choose</code> returns the name of a healthy member
-whose weight is not 0, or <code>null</code> if there is none.`
+const PROCESS_PORT = blocks(
+  unwrapped(
+    `In \`port.ts\`, export \`createPort(role)\`. It returns a new process of that name, with the parameters that the
+test gives to the reference. In \`roles\`, keep only those that you have ported. The test calls your process's method
+\`handle(event, now)\`, where \`now\` is its clock in ticks, with these events:`,
+  ),
+  list([
+    "`{ _tag: \"Start\" }` comes first. If it comes again, the process has lost its disk too.",
+    "`{ _tag: \"Input\", input, args }` has the name of an input, and its arguments as an object.",
+    "`{ _tag: \"Message\", from, message }` has a message, whose `_tag` is its name in the rules.",
+    "`{ _tag: \"Timer\", timer }` names a timer that has fired, and so is no longer pending.",
+    "`{ _tag: \"Restart\" }` is a crash and the recovery from it.",
+  ]),
+  "For every event, even one that it ignores, `handle` returns `{ sends, replies, timers }`:",
+  list([
+    "`sends` lists the messages of this step in order, each as `{ to, message }`.",
+    "`replies` lists the results that this step returns to the application.",
+    "`timers` maps the name of every pending timer to the `now` at which it is due, or to `null` if the reference has no clock.",
+  ]),
+)
+
+const EFFECT = "The test also reads the field of your process's `state` that `effect` names."
+
+const BALANCER_PORT = blocks(
+  unwrapped(
+    `In \`port.ts\`, export \`createBalancer(pool)\`. The pool is a list of \`{ name, weight }\`, and all of these backends
+start as members. Return an object with these methods:`,
+  ),
+  list([
+    "`join(name)` and `leave(name)` add and remove a member.",
+    "`choose(healthy)` gets the names of the healthy backends, which need not be members. It returns the name of a healthy member whose weight is not 0, or `null` if there is none. A random balancer uses a second argument in place of `Math.random()`.",
+  ]),
+)
 
 /** A kit's function, and the section of a guide that has its example. */
 export interface Kit {
@@ -93,24 +121,50 @@ export const starterOf = (protocol: string): string => {
   return test.replace("\n\n", () => `\n${own}\n`).replace("\n", `\nimport { ${used.join(", ")} } from "touchstone"\n`)
 }
 
-/** The section on testing an implementation of the subject, if it has a kit or an example of an oracle. */
-export const kitSection = (subject: Pick<Subject, "name">): Section | undefined => {
-  const kit = kitOf(subject)
-  const oracle = starterOf(subject.name)
-  const alsoKit = kit === undefined ? "" : ` So a port also needs <code>${kit.name}</code>.`
-  const port = subject.name.startsWith("balance/") ? BALANCER_PORT : PROCESS_PORT + alsoKit
-  const guide = `<p>This <a href="../${
-    guidePath("docs/model-based-testing.md")
-  }#a-reference-as-the-oracle">compares single steps</a>, including the reference's harmless choices, so a correct but
-independent implementation usually fails it. ${port}</p>`
-  const parts = [
-    ...kit === undefined ? [] : [
-      `<p><a href="../${
-        guidePath(kit.guide)
-      }#${kit.anchor}"><code>${kit.name}</code></a> tests any implementation against the specification.</p>`,
-      folded("A complete test", "", codeMarkup(kit.example)),
+/**
+ * The instructions for testing a port, and the test, as Markdown; or "" if the protocol has no such test.
+ *
+ * @param urlOfGuide - the address of a guide, by its path in the repository.
+ */
+const portMarkdown = (name: string, urlOfGuide: (path: string) => string): string => {
+  const starter = starterOf(name)
+  if (starter === "") return ""
+  const kit = kitOf({ name })
+  const guide = `${urlOfGuide("docs/model-based-testing.md")}#a-reference-as-the-oracle`
+  return blocks(
+    unwrapped(`This test [compares single steps](${guide}), including the reference's harmless choices, so a correct but
+independent implementation usually fails it. Install \`vitest\` and \`fast-check\`, save the test as \`port.test.ts\`, and
+run \`npx vitest run\`.`),
+    fenced("ts", starter),
+    ...name.startsWith("balance/") ? [BALANCER_PORT] : [
+      PROCESS_PORT,
+      starter.includes("const effect") ? EFFECT : "",
+      "Comparing steps cannot show that a message is sent before its state is synced to disk." +
+      (kit === undefined ? "" : ` So a port also needs \`${kit.name}\`.`),
     ],
-    ...oracle === "" ? [] : [folded("For a port: this reference as your oracle", "", guide + codeMarkup(oracle))],
+  )
+}
+
+const kitMarkdown = ({ anchor, guide, name }: Kit, urlOfGuide: (path: string) => string): string =>
+  `[\`${name}\`](${urlOfGuide(guide)}#${anchor}) tests any implementation against the specification.`
+
+const TITLE = "Test your implementation"
+
+/** The section of a Markdown page on testing an implementation. The kit's example is in its guide. */
+export const markdownKit = (subject: Pick<Subject, "name">): string => {
+  const [kit, port] = [kitOf(subject), portMarkdown(subject.name, urlOf)]
+  return headed(`## ${TITLE}`, kit === undefined ? "" : kitMarkdown(kit, urlOf), port && collapsed(PORT, port))
+}
+
+/** The same section on the site, if the subject has a kit or an example of an oracle. */
+export const kitSection = (subject: Pick<Subject, "name">): Section | undefined => {
+  const urlOfGuide = (path: string): string => `../${guidePath(path)}`
+  const [kit, port] = [kitOf(subject), portMarkdown(subject.name, urlOfGuide)]
+  const parts = [
+    ...kit === undefined
+      ? []
+      : [proseMarkup(kitMarkdown(kit, urlOfGuide)), folded("A complete test", "", codeMarkup(kit.example))],
+    ...port === "" ? [] : [folded(PORT, "", `<div class="prose">${proseMarkup(port)}</div>`)],
   ]
-  return parts.length === 0 ? undefined : section("test", "Test your implementation", ...parts)
+  return parts.length === 0 ? undefined : section("test", TITLE, ...parts)
 }

@@ -6,9 +6,10 @@
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import { instantiate } from "../../src/system/proof/instance.ts"
-import { conditionsOf, type ProofConditions } from "../../src/system/proof/summary.ts"
+import { conditionsOf } from "../../src/system/proof/summary.ts"
 import { blocks, collapsed, headed, labelled, list, literal, literalWithCode } from "./markdown.ts"
 import { counted, folded, proseMarkup } from "./markup.ts"
+import { unknownWords } from "./proof-unknowns.ts"
 import { type NamedSummary, provedOf, type Subject } from "./subject.ts"
 
 const ALL = new Intl.ListFormat("en-GB")
@@ -16,66 +17,79 @@ const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" })
 
 /** The statements and the conditions of a suite's proofs. */
 export const summariesOf = (suite: string): ReadonlyArray<NamedSummary> =>
-  proofsOfSuite(suite).map(({ define, name, summary }) => ({
-    name,
-    statements: summary().statements,
-    conditions: conditionsOf(instantiate(define, {})),
-  }))
+  proofsOfSuite(suite).map(({ define, name, summary }) => {
+    const instance = instantiate(define, {})
+    // The tracked fields have the proof's own names, and restrict no run.
+    const { tracked: _, ...conditions } = conditionsOf(instance)
+    return { name, statements: summary().statements, conditions: { ...conditions, unknowns: unknownWords(instance) } }
+  })
 
-/** The conditions that proofs may share. Their unknowns and fixed options always stand beside their claims. */
-type Kind = Exclude<keyof ProofConditions, "unknowns" | "fixed">
+/** The conditions that proofs may share. Their unknowns and fixed options always stand beside their properties. */
+type Kind = Exclude<keyof NamedSummary["conditions"], "unknowns" | "fixed">
 
 const itemsOf = ({ conditions }: NamedSummary, kind: Kind): ReadonlyArray<string> => [conditions[kind]].flat()
 
 /** The items of a list of conditions, as Markdown. */
-const conditionItems = (select: (kind: Kind) => ReadonlyArray<string>): ReadonlyArray<string> => {
+const conditionItems = (select: (kind: Kind) => ReadonlyArray<string>) => {
   const excluded = select("excluded")
-  return [
-    labelled("Faults", select("faults").map((faults) => `Runs may have ${faults}.`).join("")),
-    labelled("Assumptions", literal([...select("assumptions"), ...select("omissions")].join(" "))),
-    labelled("Trusted", literal(select("trusted").join(" "))),
-    labelled(
+  return {
+    faults: labelled("Faults", select("faults").map((faults) => `Runs may have ${faults}.`).join("")),
+    assumptions: labelled("Assumptions", literal([...select("assumptions"), ...select("omissions")].join(" "))),
+    trusted: labelled("Trusted", literal(select("trusted").join(" "))),
+    excluded: labelled(
       "Not covered",
       excluded.length === 0 ? "" : `The proof says nothing about ${literal(EITHER.format(excluded))}.`,
     ),
-  ]
+  }
 }
 
-/** The shared conditions, and for each proof its claims and its own conditions. All are Markdown. */
+/** The descriptions of a proof's properties, as items of a list. */
+const propertyItems = (proof: NamedSummary): ReadonlyArray<string> =>
+  provedOf({ proofs: [proof] }).map(({ description, name }) => labelled(`\`${name}\``, literalWithCode(description)))
+
+/** The properties of a proof by name. Those of the previous proof are not repeated, if it has them all. */
+const provesWords = (proof: NamedSummary, previous: NamedSummary | undefined): string => {
+  const [items, before] = [propertyItems(proof), previous === undefined ? [] : propertyItems(previous)]
+  const isExtension = before.length > 1 && before.every((item) => items.includes(item))
+  const names = provedOf({ proofs: [proof] }).map(({ name }) => name)
+  const added = names.filter((_, at) => !before.includes(items[at]))
+  return `Proves ${ALL.format(isExtension ? ["all those of the previous proof", ...added] : names)}.`
+}
+
+const PREMISES = "Assumptions and trusted code"
+
+/** The shared conditions, and for each proof its properties and its own conditions. All are Markdown. */
 const partsOf = (proofs: ReadonlyArray<NamedSummary>) => {
   const isShared = (kind: Kind, item: string): boolean => proofs.every((proof) => itemsOf(proof, kind).includes(item))
+  const common = conditionItems((kind) => itemsOf(proofs[0], kind).filter((item) => isShared(kind, item)))
   const shared = blocks(
-    proofs.length === 1
-      ? "The proof shows that no run violates its claims, under these conditions:"
-      : `Each of the ${proofs.length} proofs shows that no run violates its claims. They share these conditions:`,
-    list(conditionItems((kind) => itemsOf(proofs[0], kind).filter((item) => isShared(kind, item)))),
+    proofs.length === 1 ? "The proof has this scope:" : `The ${proofs.length} proofs share this scope:`,
+    list([common.faults, common.excluded]),
   )
-  const each = proofs.map((proof) => {
+  const premises = list([common.assumptions, common.trusted])
+  const each = proofs.map((proof, at) => {
     const { fixed, unknowns } = proof.conditions
-    const claims = provedOf({ proofs: [proof] })
-    const own = list(conditionItems((kind) => itemsOf(proof, kind).filter((item) => !isShared(kind, item))))
+    const described = new Set(proofs.slice(0, at).flatMap(propertyItems))
+    const own = conditionItems((kind) => itemsOf(proof, kind).filter((item) => !isShared(kind, item)))
     const text = blocks(
       [
-        `These claims hold${unknowns.length === 0 ? "" : ` for ${literal(ALL.format(unknowns))}`}.`,
-        ...fixed.length === 0 ? [] : [`The proof fixes ${ALL.format(fixed.map((option) => `\`${option}\``))}.`],
+        ...unknowns.length === 0 ? [] : [`This proof holds for ${literal(ALL.format(unknowns))}.`],
+        ...fixed.length === 0 ? [] : [`It fixes ${ALL.format(fixed.map((option) => `\`${option}\``))}.`],
       ].join(" "),
-      list(claims.map(({ description, name }) => labelled(`\`${name}\``, literalWithCode(description)))),
-      headed("It has further conditions:", own),
+      list(propertyItems(proof).filter((item) => !described.has(item))),
+      headed("It has further conditions:", list(Object.values(own))),
     )
-    return { proof, proves: `Proves ${ALL.format(claims.map(({ name }) => name))}.`, text }
+    return { proof, proves: provesWords(proof, proofs[at - 1]), text }
   })
-  return { each, shared }
+  return { each, premises, shared }
 }
 
-/** The proofs on a Markdown page. If there are several, each is collapsed under its name and its claims. */
+/** The proofs on a Markdown page. Each is collapsed under its name and its properties. */
 export const markdownProofs = ({ proofs = [] }: Subject): string => {
   if (proofs.length === 0) return ""
-  const { each, shared } = partsOf(proofs)
-  return blocks(
-    "### Proof",
-    shared,
-    ...each.map(({ proof, proves, text }) => proofs.length === 1 ? text : collapsed(`${proof.name}. ${proves}`, text)),
-  )
+  const { each, premises, shared } = partsOf(proofs)
+  const all = each.map(({ proof, proves, text }) => collapsed(`${proof.name}. ${proves}`, text))
+  return blocks("### Proof", shared, collapsed(PREMISES, premises), ...all)
 }
 
 const lemmasMarkup = ({ statements }: NamedSummary): string => {
@@ -93,13 +107,10 @@ const lemmasMarkup = ({ statements }: NamedSummary): string => {
 /** The proofs on the site, with their lemmas. */
 export const proofsMarkup = ({ name, proofs = [] }: Subject): string => {
   if (proofs.length === 0) return ""
-  const { each, shared } = partsOf(proofs)
+  const { each, premises, shared } = partsOf(proofs)
   const prose = (markdown: string): string => `<div class="prose">${proseMarkup(markdown)}</div>`
-  const all = each.map(({ proof, proves, text }) => {
-    const markup = prose(text) + lemmasMarkup(proof)
-    return proofs.length === 1 ? markup : folded(proof.name, proves, markup)
-  })
+  const all = each.map(({ proof, proves, text }) => folded(proof.name, proves, prose(text) + lemmasMarkup(proof)))
   return `<h3 id="proof">Proof for any size</h3>
 <p>Rerun the <a href="../guides/proofs.html">proof</a> with <code>npx touchstone prove ${name}</code>.</p>
-${[prose(shared), ...all].join("\n")}`
+${[prose(shared), folded(PREMISES, "", prose(premises)), ...all].join("\n")}`
 }

@@ -1,5 +1,5 @@
 /**
- * The page of a specification: a summary with the normal case, the argument, the scenarios, the algorithm, the
+ * The page of a specification: a summary with the defining run, the argument, the scenarios, the algorithm, the
  * properties, the results, and the source.
  *
  * @module
@@ -14,14 +14,14 @@ import { evidenceLines } from "./evidence.ts"
 import { faultMatrixSection } from "./fault-matrix-section.ts"
 import { storyLabel } from "./kind-label.ts"
 import { kitSection } from "./kit-section.ts"
-import { inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
+import { folded, inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
 import { sourceMarkdown } from "./publications.ts"
 import { resultSection } from "./result-section.ts"
 import type { Page } from "./site-page.ts"
 import { sourcePageOf } from "./source-page.ts"
-import { goodCase, storyConfigurations, storyMarkup } from "./story.ts"
+import { definingRunOf, firstFigure, goodCase, storyConfigurations, storyMarkup } from "./story.ts"
 import { isPorted, linked, type Links, pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
 import { siteTerms } from "./terms.ts"
 
@@ -51,7 +51,11 @@ export const summaryOf = (page: ProtocolPage): ReadonlyArray<readonly [term: str
   ...page.costs === undefined ? [] : [["Cost", page.costs] as const],
 ]
 
-/** The top of a protocol's page: its names, purpose, origin and guarantees, beside the normal case. */
+/** The line of links that follows a summary, as Markdown. */
+export const shortcuts = ({ code, evidence }: { readonly evidence: string; readonly code: string }): string =>
+  `[Rules](#algorithm) · [Argument](#why-it-works) · [Evidence](${evidence}) · [Code](${code})`
+
+/** The top of a protocol's page: its names, purpose, origin and guarantees, beside its defining run. */
 const opening = (subject: Subject, links: Links): readonly [top: string, ...ReadonlyArray<Section>] => {
   const { page, source = "" } = subject.suite ?? {}
   if (page === undefined) return [plainOpening(subject, links)]
@@ -62,7 +66,9 @@ const opening = (subject: Subject, links: Links): readonly [top: string, ...Read
     `<dt>${term}</dt><dd>${render(words)}</dd>`
   )
   const evidence = evidenceLines(subject).map(inline).join(" <br>")
-  const good = goodCase(subject)
+  const good = firstFigure(subject)
+  const line = shortcuts({ evidence: "#properties", code: `${sourcePageOf(subject)}.html` })
+  const hasTargets = page.whyItWorks !== undefined && (subject.roles ?? []).length > 0
   const introduction = `<div><h1>${escaped(title)}</h1>
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
 <p class="lead">${render(page.purpose)}</p>
@@ -71,7 +77,8 @@ ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.joi
     page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
   }</p></div>`
   const summary = `${good}
-<dl>${list.join("\n")}${evidence === "" ? "" : `<dt>Evidence</dt><dd>${evidence}</dd>`}</dl>`
+<dl>${list.join("\n")}${evidence === "" ? "" : `<dt>Evidence</dt><dd>${evidence}</dd>`}</dl>
+${hasTargets ? `<p class="shortcuts">${inline(line)}</p>` : ""}`
   const columns = (content: string): string => `<div${good === "" ? "" : ` class="first"`}>${content}</div>`
   // A balancer's load over time says more than its trace does, so it comes first.
   return page.group === "balance"
@@ -83,11 +90,14 @@ const stories = (subject: Subject, links: Links): Section | undefined => {
   const shown = (subject.suite === undefined ? [] : storyConfigurations(subject.suite))
     .flatMap(({ name }) => subject.checked.filter(({ outcome }) => outcome.configuration === name))
   if (shown.length === 0) return undefined
+  // The top of the page then shows the first scenario already, in place of the normal case.
+  const hasDefiningRun = definingRunOf(subject) !== undefined
   return section(
     "stories",
     "Scenarios",
     `<p class="quiet">Each scenario is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>`,
-    ...shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0)),
+    hasDefiningRun ? folded("Normal run", "", goodCase(subject), ` id="normal-run"`) : "",
+    ...shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0 && !hasDefiningRun)),
   )
 }
 

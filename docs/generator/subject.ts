@@ -42,7 +42,7 @@ export interface Subject {
 /** A proof's name, statements and conditions. */
 export interface NamedSummary extends Pick<ProofSummary, "statements"> {
   readonly name: string
-  readonly conditions: ProofConditions
+  readonly conditions: Omit<ProofConditions, "tracked">
 }
 
 /** The file of a subject's page, without its extension. */

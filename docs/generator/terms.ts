@@ -33,7 +33,7 @@ const TERMS: ReadonlyArray<readonly [term: string, forms: string, definition: st
   [
     "Lemma",
     "lemmas?",
-    "A statement about every reachable state, from which a proof derives its claims. The prover proves the lemmas too.",
+    "A statement about every reachable state, from which a proof derives the properties. The prover proves the lemmas too.",
   ],
   [
     "Linearizable",

@@ -24,8 +24,8 @@ const messages = Schema.TaggedUnion({
 
 const adapter = {
   timing:
-    "all clocks run at the same rate, timers are neither early nor late, a message arrives within maxDelay ticks " +
-    "or never, the allowance is minAllowance + excess, and the caller's timeout exceeds it",
+    "all clocks run at the same rate, timers are neither early nor late, a message arrives within a maximum delay " +
+    "or never, the allowance is at least minAllowance, and the caller's timeout exceeds it",
   excludes: ["a process that is paused or crashes while it waits"],
 }
 

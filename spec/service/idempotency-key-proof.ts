@@ -20,7 +20,7 @@ export const idempotencyKeyProof: Proof = proof({ name: "service/idempotency-key
   const [attempts, watched] = [any.budget("attempts"), any.integer("watched", 1)]
   any.fixed("expiry", "never")
   any.fixed("requestsPerClient", 1)
-  any.fixed("object", "a counter of the watched request")
+  any.fixed("object", "a counter of any one request")
   const options = { immediate: any.fixed("immediate", false), keyScope: any.fixed("keyScope", "client") }
   const { always, lemma } = any.system({
     processes: idempotencyKeyProcesses(clients, (c, index) => ({ key: keyOf(c), request: index + 1 }), { attempts }, {

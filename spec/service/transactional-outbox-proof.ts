@@ -20,7 +20,7 @@ export const transactionalOutboxProof: Proof = proof(
     const orders = any.names("o", "orders")
     const watched = any.integer("watched", 1)
     const eventOf = (order: unknown) => orders.indexOf(order as (typeof orders)[number]) + 1
-    any.fixed("object", "a counter of the watched event")
+    any.fixed("object", "a counter of any one event")
     any.fixed("expiry", "never")
     any.fixed("immediate", true)
     any.fixed("keyScope", "global")

@@ -9,6 +9,7 @@ import {
   strongest,
 } from "../../docs/generator/evidence.ts"
 import { violationsOf, violationsWithin } from "../../docs/generator/large-enough.ts"
+import { summariesOf } from "../../docs/generator/proof-section.ts"
 import { scopeOf } from "../../docs/generator/scope.ts"
 import { constantsOf, modelOf } from "../../docs/generator/subject.ts"
 import { check } from "../../model-check/check/check.ts"
@@ -71,6 +72,19 @@ describe("the evidence for a protocol", () => {
     })
     expect(changes.length).toBeGreaterThan(150)
     expect(changes.filter(({ isHidden }) => isHidden).map(({ name }) => name)).toEqual([])
+  })
+
+  it("names a balancer's constants in words", () => {
+    const headline = headlineOf(suiteOf("balance/round-robin"))!
+    expect(sizeWords([headline])).toBe("3 backends")
+    expect(headline.words).toMatch(/; backends: 3; maximum active requests: 2$/)
+  })
+
+  it("has words for each unknown of a proof, in docs/generator/proof-unknowns.ts", () => {
+    const phrases = suites.flatMap(({ name }) => summariesOf(name))
+      .flatMap(({ conditions }) => [...conditions.unknowns, ...conditions.fixed, ...conditions.assumptions])
+    expect(phrases).toContain("any order of the candidates")
+    expect(phrases.filter((phrase) => /≥|for each$|watched|excess|Claims|tracks/.test(phrase))).toEqual([])
   })
 
   it("includes an exhaustive configuration with every default on", () => {

@@ -121,6 +121,7 @@ export const pessimisticLockPage: ProtocolPage = {
       story: {
         id: "holder-crashes",
         title: "The holder crashes, and its lease expires",
+        isDefining: true,
         why:
           "The holder never releases the lock. The server frees it when the lease expires, and can then grant it again.",
         end: "c2 holds the lock, although c1 never released it.",

@@ -28,8 +28,9 @@ const messages = Schema.TaggedUnion({
 })
 
 const adapter = {
-  timing: "lease = term + margin + excess, the server's timer is never early, and a client's timer is due at most " +
-    "margin ticks of the server's clock late, and has fired by then if the client holds the lock",
+  timing:
+    "the lease exceeds a client's time by more than a margin, the server's timer is never early, and a client's " +
+    "timer is due at most that margin late on the server's clock, and has fired by then if the client holds the lock",
   excludes: ["a client that is paused while it holds the lock", "whether minLease leaves such a margin"],
 }
 

@@ -131,7 +131,7 @@ export const logsSystem = (any: Unknowns) => {
     },
     unreachable: { "s timer lease": "only reads have leases" },
     adapter: {
-      behaviour: "flow control sends no snapshot, and that each AppendEntries is a Batch: a part of the leader's log " +
+      behaviour: "flow control sends no snapshot, and that each AppendEntries carries a part of the leader's log " +
         "that starts within that log, with the leader's term and commit index",
       named: { fillWindow, mustCommitInherited, sendProbe },
       excludes: [

@@ -47,7 +47,7 @@ export const idempotencyKeyRequestsProof: Proof = proof(
     const [clients, keys] = [any.names("c", "clients"), any.names("k", "keys")]
     const isWatched = (client: unknown, key: string) => client === clients[0] && key === keys[0]
     any.fixed("expiry", "never")
-    any.fixed("object", "a counter of the watched request")
+    any.fixed("object", "a counter of any one request")
     const options = { immediate: any.fixed("immediate", false), keyScope: any.fixed("keyScope", "client") }
     /** Any key, also the watched one, may carry any other request. */
     const anyClient = (self: string) =>

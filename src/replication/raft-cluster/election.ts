@@ -100,8 +100,8 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
   /**
    * If `term > currentTerm`, adopt it, clear `votedFor`, and become a follower.
    *
-   * @extension stickiness - As the leader, or while `isLoyal`, ignore the request and its `term`.
-   * @extension leases - While `isLoyal`, ignore the request and its `term`.
+   * @extension stickiness - As the leader, or while `isLoyal`, do not respond, and ignore the request's `term`.
+   * @extension leases - While `isLoyal`, do not respond, and ignore the request's `term`.
    */
   const seeCandidate = (state: State, message: Termed) =>
     ignoresCandidates(settings, state) ? ignore : seeTerm(state, message)
@@ -166,8 +166,6 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
          * has a later term, or the same term and at least the same index.
          *
          * @extension pre-vote - A pre-candidate that grants the vote becomes a follower.
-         * @extension stickiness - As the leader, or while `isLoyal`, neither grant nor reject the vote.
-         * @extension leases - While `isLoyal`, neither grant nor reject the vote.
          */
         RequestVote: (state, message, { from: candidate }) => {
           const { currentTerm, role, votedFor } = state
@@ -194,9 +192,6 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
         /**
          * If `term < currentTerm`, respond with a `PreVote` that is not granted. Otherwise grant the `PreVote` if the
          * candidate's log is at least as up to date, and do not respond if it is not. Change no state and no timer.
-         *
-         * @extension stickiness - As the leader, or while `isLoyal`, do not respond.
-         * @extension leases - While `isLoyal`, do not respond.
          */
         RequestPreVote: (state, message, { from: candidate }) => {
           const { currentTerm: term } = state

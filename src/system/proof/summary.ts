@@ -31,6 +31,8 @@ export interface ProofConditions extends Pick<ProofInstance, "unknowns" | "fixed
   readonly faults: string
   /** Sentences on what the proof assumes of the system, and on what its claims see. */
   readonly assumptions: ReadonlyArray<string>
+  /** Sentences on the fields and messages that it tracks, if it lets the others be arbitrary. That excludes no run. */
+  readonly tracked: ReadonlyArray<string>
   /** Sentences on the code that it relies on. */
   readonly trusted: ReadonlyArray<string>
   /** A phrase for each guarantee or fault that it leaves out. */
@@ -83,15 +85,11 @@ const restrictionOf = ({ statements, system }: ProofInstance, restricted: Readon
 
 const assumed = (that: string): string => `The proof assumes that ${that}.`
 
-const approximationOf = (
-  { assuming = [], fields, messages }: ProofFocus,
-  hasNetwork: boolean,
-): ReadonlyArray<string> => [
+const trackedBy = ({ fields, messages }: ProofFocus, hasNetwork: boolean): ReadonlyArray<string> => [
   `The proof tracks only the fields ${listed(fields)}, and lets all others have any value.`,
   ...hasNetwork
     ? [messages.length === 0 ? "It tracks no message." : `Of the messages, it tracks only ${listed(messages)}.`]
     : [],
-  ...assuming.map(({ that }) => assumed(that)),
 ]
 
 const assumptionsOf = (instance: ProofInstance, restricted: ReadonlyArray<string>): ReadonlyArray<string> => {
@@ -99,9 +97,9 @@ const assumptionsOf = (instance: ProofInstance, restricted: ReadonlyArray<string
   return [
     ...[adapter?.timing, adapter?.delivery, adapter?.behaviour].filter((that) => that !== undefined).map(assumed),
     ...restricted.length === 0 ? [] : [restrictionOf(instance, restricted)],
-    ...focus === undefined ? [] : approximationOf(focus, hasMessages(instance.system)),
-    ...duplication ? [] : ["Claims see only the messages in flight, not all that were sent."],
-    "Claims see a crashed process's last state and timers.",
+    ...(focus?.assuming ?? []).map(({ that }) => assumed(that)),
+    ...duplication ? [] : ["Properties refer only to the messages in flight, not to all that were sent."],
+    "Properties also apply to the last state and timers of a crashed process.",
   ]
 }
 
@@ -161,13 +159,14 @@ const excludedBy = (system: ProofSystem): ReadonlyArray<string> => {
 export const conditionsOf = (instance: ProofInstance, needingMessages?: ReadonlyArray<string>): ProofConditions => {
   const { fixed, system, unknowns } = instance
   const restricted = needingMessages ?? []
-  const claims = needingMessages === undefined ? "a claim that requires a sent message" : listed(restricted)
+  const claims = needingMessages === undefined ? "a property that requires a sent message" : listed(restricted)
   const mayOmit = hasMessages(system) && needingMessages?.length !== 0
   return {
     unknowns,
     fixed,
     faults: faultsOf(system, restricted.length > 0),
     assumptions: assumptionsOf(instance, restricted),
+    tracked: system.focus === undefined ? [] : trackedBy(system.focus, hasMessages(system)),
     trusted: trustedBy(system),
     excluded: excludedBy(system),
     omissions: mayOmit ? [`The proof of ${claims} leaves out runs with ${omissionsOf(system)}.`] : [],
@@ -190,7 +189,8 @@ export const summaryOf = (
   needingMessages?: ReadonlyArray<string>,
   listedInputs: ReadonlyArray<ListedInput> = [],
 ): ProofSummary => {
-  const { assumptions, excluded, faults, fixed, omissions, trusted, unknowns } = conditionsOf(instance, needingMessages)
+  const conditions = conditionsOf(instance, needingMessages)
+  const { assumptions, excluded, faults, fixed, omissions, tracked, trusted, unknowns } = conditions
   return {
     statements: Object.entries(instance.statements).map(([name, { description, kind }]) => ({
       name,
@@ -201,6 +201,7 @@ export const summaryOf = (
       `Safety${unknowns.length === 0 ? "" : ` for ${listed(unknowns)},`} under ${faults}.`,
       ...fixed.length === 0 ? [] : [`The proof fixes ${listed(fixed)}.`],
       ...listedInputs.map(limitOf),
+      ...tracked,
       ...assumptions,
     ].join(" "),
     trusted: trusted.join(" "),
