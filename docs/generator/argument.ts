@@ -28,6 +28,7 @@ const propertyItem = (subject: Subject, links: Links, { checked, name, statement
   const limit = subject.suite?.page?.proved?.[name]?.limit ?? CORE_PROTOCOLS[subject.name]?.provedOnly
   const proved = `[proved](#proof)${limit === undefined ? "" : " in part"}`
   const evidence = [
+    ...checked !== undefined && "breachOf" in checked.property ? ["a duty"] : [],
     ...statement === undefined ? [] : [statement.kind === "lemma" ? "a lemma of the [proof](#proof)" : proved],
     ...checked === undefined ? [] : [checked.isOnlyFuzzed ? "fuzzed" : "model-checked"],
   ]

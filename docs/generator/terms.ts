@@ -14,6 +14,11 @@ const TERMS: ReadonlyArray<readonly [term: string, forms: string, definition: st
     "A process breaks its rules, for example by lying, or a message is corrupted.",
   ],
   [
+    "Duty",
+    "duty|duties",
+    "A property that states what a handler does on an event. It is no guarantee: a variant may violate a duty, and still be correct.",
+  ],
+  [
     "Failure detector",
     "failure detectors?",
     "The source of a process's suspicions that others have crashed. A *perfect* one eventually suspects every crashed process, and never any other. An *eventually perfect* one may also suspect a running process for a while, as a timeout does.",

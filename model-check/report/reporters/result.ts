@@ -31,7 +31,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     ...(differing.length > 0 && { differences: differing }),
     ...(notes.length > 0 && { notes }),
     properties: report.properties.map((property) =>
-      pick(property, "name", "kind", "verdict", "parameters", "trace", "fairness", "replay", "reachedBy")
+      pick(property, "name", "kind", "verdict", "isDuty", "parameters", "trace", "fairness", "replay", "reachedBy")
     ),
     ...pick(report, "coverage", "stuttering", "symmetric", "outside"),
     ...((report.outside ?? 0) > 0 && { withinConstraint: true }),

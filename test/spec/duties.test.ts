@@ -1,0 +1,120 @@
+import { Effect, Schema } from "effect"
+import { describe, expect, it } from "vitest"
+import { check } from "../../model-check/check/check.ts"
+import type { CheckOptions } from "../../model-check/check/options.ts"
+import type { Outcome } from "../../model-check/report/outcome/judgement.ts"
+import { renderOutcome } from "../../model-check/report/outcome/rendered.ts"
+import { asJson, checkResult } from "../../model-check/report/reporters/json.ts"
+import { outcomeText } from "../../model-check/report/reporters/outcome-text.ts"
+import { finishedLine } from "../../model-check/report/reporters/summary.ts"
+import { plain } from "../../model-check/report/text/paint.ts"
+import { withoutProperties } from "../../model-check/suite-definition/witness.ts"
+import { configurationRows } from "../../model-check/suites/configuration-rows.ts"
+import { pessimisticLockSuite } from "../../model-check/suites/lock/pessimistic-lock.ts"
+import { type Change, withBug } from "../../model-check/suites/sabotage.ts"
+import { sendsOnly } from "../../spec/duties.ts"
+import { dutyInvariants } from "../../spec/monitor.ts"
+import { fulfils } from "../../spec/postconditions.ts"
+import { type AnyModel, ignore, machine, named, type Properties, system, unordered } from "../../src/index.ts"
+
+const Message = Schema.TaggedUnion({ Ping: {}, Pong: {} })
+const { next, process, send } = machine({ durable: { pings: Schema.Int }, messages: Message })
+
+/** A client sends one ping, which a server counts and answers. */
+const pinging = (_constants: {}, { change = {} }: { readonly change?: Change; readonly timers?: never }) => {
+  const client = process({
+    initial: { pings: 0 },
+    start: (state) => next(state, send("server", { _tag: "Ping" })),
+    receive: { Pong: () => ignore },
+  })
+  const server = process({
+    initial: { pings: 0 },
+    receive: { Ping: ({ pings }, _, { from }) => next({ pings: pings + 1 }, send(from, { _tag: "Pong" })) },
+  })
+  const processes = withBug([named("client", client), named("server", server)], { target: "server", change })
+  return system({ name: "ping", processes, network: unordered() })
+}
+
+const properties = (made: ReturnType<typeof pinging>): Properties => ({
+  countsOnce: made.always(({ state }) => state.server.pings <= 1),
+  serverDuties: fulfils<{ readonly pings: number }, typeof Message.Type>(made, ["server"], {
+    receive: { Ping: (outcome, _, from) => sendsOnly(outcome, from, { _tag: "Pong" }) },
+    restart: ({ after, before }) => after.pings === before.pings,
+  }),
+})
+
+const { broken, modelWith, violating } = configurationRows(pinging, [properties], {})
+
+const deaf: Change = { receive: { Ping: () => ignore } }
+
+const outcomeOf = (model: AnyModel, options: CheckOptions = {}): Outcome => ({
+  suite: "ping",
+  configuration: "changed",
+  constants: {},
+  expected: { verdict: "holds" },
+  model,
+  report: Effect.runSync(check(model, options)),
+})
+
+const outcomeWith = (change: Change, options?: CheckOptions): Outcome =>
+  outcomeOf(modelWith({ change }, properties)({}), options)
+
+describe("the report of a violated duty", () => {
+  it.each<CheckOptions>([{}, { reduceAll: true }, { search: "walk" }])(
+    "names the process and the message that it ignored, with the options %j",
+    (options) => {
+      const text = outcomeText(outcomeWith(deaf, options), plain)
+      expect(text).toContain("server violated this duty on the message Ping")
+      expect(text).toContain("guarantees may still hold")
+    },
+  )
+
+  it("names a restart that no run has", () => {
+    expect(outcomeText(outcomeWith({ forgets: ["pings"] }), plain))
+      .toContain("server would violate this duty on the restart")
+  })
+
+  it("marks the duty in JSON and in the summary", () => {
+    const outcome = outcomeWith(deaf)
+    const marked = checkResult(outcome).properties.filter(({ isDuty }) => isDuty)
+    expect(marked.map(({ name }) => name)).toEqual(["serverDuties"])
+    expect(finishedLine(renderOutcome(outcome, asJson))).toContain("(duty) ✗")
+  })
+
+  it("does not reassure the reader if a guarantee is violated too", () => {
+    const outcome = outcomeWith({ receive: { Ping: () => next({ pings: 2 }) } }, { keepGoing: true })
+    expect(outcome.report.properties.map(({ verdict }) => verdict)).toEqual(["violated", "violated"])
+    expect(outcomeText(outcome, plain)).not.toContain("may still hold")
+    expect(finishedLine(renderOutcome(outcome, asJson))).not.toContain("(duty)")
+  })
+})
+
+describe("a declared duty", () => {
+  const row = { constants: {}, violates: "serverDuties", steps: 1 }
+
+  it("holds for the correct handlers", () => {
+    expect(outcomeWith({}).report.verdict).toBe("holds")
+  })
+
+  it.each([
+    broken("broken", "The server ignores the ping", { ...row, target: "server", bug: deaf }),
+    violating("violating", "The server ignores the ping", { ...row, scenario: { change: deaf } }),
+  ])("is checked in a row of $name", ({ model }) => {
+    expect(outcomeOf(model({})).report.verdict).toBe("violated")
+  })
+
+  it("is an error in a model without its monitor", () => {
+    const made = pinging({}, { change: deaf })
+    expect(() => outcomeOf(made.model(properties(made)))).toThrow("this duty needs a monitor")
+    expect(() => dutyInvariants(made, { server: { answers: () => false } })).toThrow("server has duties")
+  })
+
+  it("does not keep a search from removing dead messages", () => {
+    const { constants, model } = pessimisticLockSuite.configurations.find(({ name }) => name === "duplicates-2")!
+    const whole = model(constants)
+    const others = Object.keys(whole.properties).filter((name) => !name.endsWith("Duties"))
+    const statesWith = (options: CheckOptions): number =>
+      outcomeOf(withoutProperties(whole, others), options).report.distinct
+    expect(statesWith({ reduce: true })).toBeLessThan(statesWith({}) / 2)
+  })
+})
