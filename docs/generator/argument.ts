@@ -5,6 +5,7 @@
  */
 import { FAILURE_KINDS, kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
+import { isDuty } from "../../src/model/properties/property.ts"
 import { BUG, citationsOf, type CitedBug, type CitedProperty, PROPERTY } from "./citations.ts"
 import { blocks, headed, labelled, list, literalWithCode, unwrapped } from "./markdown.ts"
 import { counted, proseMarkup, type Section, section } from "./markup.ts"
@@ -28,7 +29,7 @@ const propertyItem = (subject: Subject, links: Links, { checked, name, statement
   const limit = subject.suite?.page?.proved?.[name]?.limit ?? CORE_PROTOCOLS[subject.name]?.provedOnly
   const proved = `[proved](#proof)${limit === undefined ? "" : " in part"}`
   const evidence = [
-    ...checked !== undefined && "breachOf" in checked.property ? ["a duty"] : [],
+    ...isDuty(checked?.property) ? ["a duty"] : [],
     ...statement === undefined ? [] : [statement.kind === "lemma" ? "a lemma of the [proof](#proof)" : proved],
     ...checked === undefined ? [] : [checked.isOnlyFuzzed ? "fuzzed" : "model-checked"],
   ]

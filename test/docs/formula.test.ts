@@ -51,6 +51,11 @@ it("gives no formula rather than a misleading one", () => {
   ].map(formulaOf)).toEqual([undefined, undefined, undefined, undefined])
 })
 
+it("gives a duty no formula", () => {
+  const invariant = always(({ n }) => n >= 0)
+  expect([invariant, { ...invariant, breachOf: () => undefined }].map(formulaOf)).toEqual(["n ≥ 0", undefined])
+})
+
 it("reads the tables of properties in doc comments", () => {
   const text = [
     "/**",
