@@ -68,7 +68,7 @@ const opening = (subject: Subject, links: Links): readonly [top: string, ...Read
   const evidence = evidenceLines(subject).map(inline).join(" <br>")
   const good = firstFigure(subject)
   const line = shortcuts({ evidence: "#properties", code: `${sourcePageOf(subject)}.html` })
-  const hasTargets = page.whyItWorks !== undefined && (subject.roles ?? []).length > 0
+  const hasTargets = page.whyItWorks !== undefined && subject.files.length > 0 && (subject.roles ?? []).length > 0
   const introduction = `<div><h1>${escaped(title)}</h1>
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
 <p class="lead">${render(page.purpose)}</p>
