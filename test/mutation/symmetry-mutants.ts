@@ -74,7 +74,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: the reads of permuted runs are not recorded",
     file: PROOF,
-    from: "if (!call.direct || this.#calls.auditor.needsReads) this.#reads.log(!call.direct)",
+    from: "if (!call.direct || call.memberTree > 0 || this.#calls.auditor.needsReads) this.#reads.log(!call.direct)",
     to: "this.#reads.clear(); this.#run.evaluate(call, UNRECORDED); this.#reads.log(!call.direct)",
   },
   {

@@ -125,6 +125,7 @@ export const collectionView = (methods: object, path: Path, compared: () => neve
       // A fast path: nearly every access is to one of these keys, which are always declared.
       if (key === "has") return own["has"]
       if (key === "size") return own["size"]
+      if (key === Symbol.iterator) return own[Symbol.iterator]
       return TYPE_KEYS.has(key) ? compared() : declared(methods, path, key)
     },
   }
