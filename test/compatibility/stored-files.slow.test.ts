@@ -9,7 +9,7 @@ import { CheckResult } from "../../model-check/report/reporters/result-schema.ts
 import { isSuite } from "../../model-check/suite-definition/suite.ts"
 import * as twoPhaseCommit from "../../model-check/suites/commit/two-phase-commit.ts"
 import { replay, traceCodec } from "../../model-check/testing/replay.ts"
-import type { AnyModel } from "../../src/index.ts"
+import { type AnyModel, variables } from "../../src/index.ts"
 import { run } from "../model-check/cli/in-process.ts"
 import { releaseReservedMemory } from "../model-check/engine/checkpoint/reserved-memory.ts"
 import { runnersInMemory, searchAsRunner } from "../model-check/engine/cluster/runners-in-memory.ts"
@@ -61,6 +61,15 @@ describe("a checkpoint of 0.3.0", () => {
     expect(await Effect.runPromise(check(edited, { checkpoint }))).toMatchObject(RELEASED.workers)
     const kept = { folder: join(checkpoint.folder, SET_ASIDE) }
     expect((await Effect.runPromise(check(examples.workers, { checkpoint: kept, maxDepth: 1 }))).distinct).toBe(19)
+  })
+
+  it("is searched again for a model that has gained a built-in property, which the stored states lack", async () => {
+    const checkpoint = { folder: join(project, "gained") }
+    cpSync(join(import.meta.dirname, "0.3.0/checkpoints/workers"), checkpoint.folder, { recursive: true })
+    const { workers } = examples
+    const gained = { ...workers, properties: { ...workers.properties, gained: variables({}).deadlockFree() } }
+    expect(await Effect.runPromise(check(gained, { checkpoint, maxDepth: 1 })))
+      .toMatchObject({ distinct: 1, remarks: [expect.stringContaining("the search started again")] })
   })
 
   it("rejects a handler that behaves differently, whose text its format lacks, and stays usable", async () => {

@@ -98,6 +98,14 @@ const innerFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Functi
   }),
 ]
 
+/** Whether Touchstone implements a property, and every function that the property calls. */
+export const isBuiltInProperty = (model: AnyModel, name: string): boolean => {
+  const inner = innerFunctions(model).flatMap(([path, one]) => path.startsWith(`${name}.`) ? [one] : [])
+  const functions = [...Object.values(model.properties[name]), ...inner].filter((value) => typeof value === "function")
+  const builtIn = builtInAmong(functions)
+  return functions.every((one) => builtIn.has(one))
+}
+
 /** The version of this package; empty if its `package.json` cannot be located. */
 const version = (): string => {
   const { process } = globalThis
@@ -219,15 +227,18 @@ export const differenceInOptions = (then: SearchIdentity, now: SearchIdentity): 
 
 /**
  * Whether the user has edited the model's code or files since a checkpoint was written. Built-in functions, variables
- * and fairness do not count, because an upgrade of Touchstone may change those.
+ * and fairness do not count, because an upgrade of Touchstone may change those. A new property always counts, because the
+ * stored states were not checked against it.
  */
 export const isEdited = (stored: SearchIdentity, now: SearchIdentity): boolean => {
   const then = VERSION in stored ? fromFormat2(stored, now) : stored
   // The digest of the string "undefined" is the entry of a model without a constraint.
   const isOwnCode = (text = ""): boolean =>
     text.startsWith(DIGEST) && !text.endsWith(BUILT_IN) && text !== digest(String(undefined))
-  return Object.keys({ ...then, ...now }).some((name) =>
-    then[name] !== now[name] && !name.startsWith(VARIABLE) && name !== FAIRNESS &&
-    (isOwnCode(then[name]) || isOwnCode(now[name]))
-  )
+  const hasNewProperty = Object.keys(now).some((name) => name.startsWith(PROPERTY) && !(name in then))
+  return hasNewProperty ||
+    Object.keys({ ...then, ...now }).some((name) =>
+      then[name] !== now[name] && !name.startsWith(VARIABLE) && name !== FAIRNESS &&
+      (isOwnCode(then[name]) || isOwnCode(now[name]))
+    )
 }

@@ -110,6 +110,13 @@ export const caveatLines = (outcome: TextOutcome, paint: Paint): ReadonlyArray<s
   ]
 }
 
+const underName = (outcome: TextOutcome, paint: Paint, lines: ReadonlyArray<string>): string | undefined =>
+  lines.length === 0 ? undefined : [paint("bold", nameOf(outcome)), ...lines, ""].join("\n")
+
+/** Formats the warning of one configuration whose walks have missed a witness; `undefined` if they have missed none. */
+export const unreachedWarning = (outcome: TextOutcome, paint: Paint): string | undefined =>
+  underName(outcome, paint, unreachedLines(outcome.report, paint))
+
 /**
  * Formats the warnings of one configuration (vacuity, stuttering states, remarks, assumptions); `undefined` if it has
  * no warning.
@@ -126,5 +133,5 @@ export const renderedWarnings = (outcome: TextOutcome, paint: Paint, countsUnexe
       ? assumptionLines(outcome.report)
       : []),
   ]
-  return lines.length === 0 ? undefined : [paint("bold", nameOf(outcome)), ...lines, ""].join("\n")
+  return underName(outcome, paint, lines)
 }

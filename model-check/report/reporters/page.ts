@@ -13,6 +13,7 @@ import { escaped } from "../text/markup.ts"
 import { legible, legibleData } from "../text/string.ts"
 import { escapedText, failureSummary, type Reported } from "./junit.ts"
 import { aboveTrace, belowTrace, meaningLines, violationsFirst } from "./property-text.ts"
+import { tallyText } from "./summary.ts"
 import { coverageTable, resultText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
@@ -125,9 +126,7 @@ ${ARROWS}
  */
 export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): Generator<string> => {
   const bad = reported.filter(({ outcome }) => !isAsExpected(outcome))
-  const title = `${counted(reported.length, "configuration")}: ${
-    reported.length - bad.length
-  } as expected, ${bad.length} not`
+  const title = `${counted(reported.length, "configuration")}: ${tallyText(reported.map(({ outcome }) => outcome))}`
   return framed(title, sections(reported, bad, untested))
 }
 

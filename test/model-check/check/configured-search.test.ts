@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { expectedUnder } from "../../../model-check/check/configured-search.ts"
+import { expectedOfShipped, expectedUnder, optionsFor } from "../../../model-check/check/configured-search.ts"
 import { TwoPhase } from "../../../spec/tla/index.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { unordered } from "../../../src/index.ts"
@@ -11,4 +11,19 @@ it("ignores the pinned counts of a system under reduce, even if the reduction ca
   expect(expectedUnder(model, pinned, {})).toEqual(pinned)
   expect(expectedUnder(model, pinned, { reduce: true, search: "symbolic" })).toEqual({ verdict: "holds" })
   expect(expectedUnder(TwoPhase({ rms: 2 }), pinned, { reduce: true })).toEqual(pinned)
+})
+
+it.each(
+  [
+    [{}, true],
+    [{ seed: 0, maxSeconds: 9 }, true],
+    [{ seed: 3 }, true],
+    [{ seed: 1 }, false],
+    [{ walks: 1 }, false],
+    [{ scheduler: "uniform" }, false],
+    [{ replay: [0] }, false],
+  ] as const,
+)("a shipped configuration must reach its witnesses only in its own walks: %j", (requested, mustReach) => {
+  const expected = { verdict: "holds", fuzz: { walks: 5, depth: 5, seed: 3 } } as const
+  expect("fuzz" in expectedOfShipped(expected, optionsFor(expected, requested))).toBe(mustReach)
 })

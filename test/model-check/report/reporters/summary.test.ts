@@ -19,6 +19,13 @@ const outcomes = Array.from({ length: 18 }, (_, at) => `${at < 12 ? "lock" : "co
   outcome(suite, "five", { verdict: "holds" }, { ...reportOf("incomplete"), stopped: "max-walks", walks: 5 }),
 ])
 
+it("counts an interrupted configuration apart from the unexpected ones, unless it has found a violation", () => {
+  const stopped = (verdict: string) =>
+    outcome("lock", verdict, { verdict: "holds" }, { ...reportOf(verdict), stopped: "interrupted" })
+  expect(summaryText([outcomes[0], stopped("incomplete"), stopped("violated")]))
+    .toMatch(/incomplete \(interrupted\) .*\n.* violated ✗ [^]*: 1 as expected, 1 not, 1 interrupted$/)
+})
+
 it("counts each configuration in one column, by family", () => {
   expect(summaryText(outcomes, 80).split("\n").slice(0, 4)).toEqual([
     "family   verified  limitations  bugs caught  fuzzed  states  seconds",

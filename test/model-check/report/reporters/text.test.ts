@@ -106,6 +106,13 @@ describe("a report as text", () => {
     expect(text).toContain("  NOT AS EXPECTED: verdict violated (dark), expected holds\n")
   })
 
+  it("does not call an interrupted check unexpected", () => {
+    const report = Effect.runSync(check(lamp, { signal: AbortSignal.abort() }))
+    const text = outcomeText(outcome({ model: lamp, report }), plain)
+    expect(text).toContain("stopped: the check was interrupted")
+    expect(text).not.toContain("NOT AS EXPECTED")
+  })
+
   it("names the limit, and omits vacuity warnings for an incomplete search", () => {
     const report = steady(Effect.runSync(check(lamp, { maxDepth: 1 })))
     const text = outcomeText(outcome({ model: lamp, report }), plain)
