@@ -4,7 +4,7 @@
  * @module
  */
 import { readFileSync } from "node:fs"
-import { isSuite } from "../../model-check/suite-definition/suite.ts"
+import { isSuite, type Suite } from "../../model-check/suite-definition/suite.ts"
 import { companionsOf } from "../../model-check/suites/core-selection.ts"
 import type { PreliminaryCheck } from "../../model-check/suites/size-plan.ts"
 import { load } from "../mutation/changed-modules.ts"
@@ -33,16 +33,17 @@ const changesOf = (edits: ReadonlyArray<Edit>): ReadonlyArray<Change> =>
     text: own.reduce((text, { from, to }) => text.replace(from, () => to), sourceOf(file)),
   }))
 
+/** A suite, with the edits in its rules. */
+export const editedSuite = async (suite: string, edits: ReadonlyArray<Edit>): Promise<Suite> =>
+  Object.values(await load(`model-check/suites/${suite}.ts`, changesOf(edits))).find(isSuite)!
+
 /** The configurations of a suite's `--core` that should hold, with the edits in their rules. */
 export const editedCoreRows = async (
   suite: string,
   edits: ReadonlyArray<Edit>,
 ): Promise<ReadonlyArray<PreliminaryCheck>> => {
-  const changes = changesOf(edits)
   const [changed, ...companions] = await Promise.all(
-    [suite, ...companionsOf(suite)].map(async (one) =>
-      Object.values(await load(`model-check/suites/${one}.ts`, changes)).find(isSuite)!
-    ),
+    [suite, ...companionsOf(suite)].map((one) => editedSuite(one, edits)),
   )
   return checksOf(changed, companions).shared
 }

@@ -227,8 +227,8 @@ export const differenceInOptions = (then: SearchIdentity, now: SearchIdentity): 
 
 /**
  * Whether the user has edited the model's code or files since a checkpoint was written. Built-in functions, variables
- * and fairness do not count, because an upgrade of Touchstone may change those. A new property always counts, because the
- * stored states were not checked against it.
+ * and fairness do not count, because an upgrade of Touchstone may change those. A new property always counts, because
+ * the stored states were not checked against it.
  */
 export const isEdited = (stored: SearchIdentity, now: SearchIdentity): boolean => {
   const then = VERSION in stored ? fromFormat2(stored, now) : stored

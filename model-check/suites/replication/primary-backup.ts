@@ -30,12 +30,17 @@ import { dropsJoin, executesAgain, forgetsExpiry, reusesNumbers } from "./servic
 import {
   busy,
   leaderFailsAfterJoin,
+  lostDiskAndRestart,
+  lostDiskAndSessions,
+  lostDiskAndStop,
+  lostDiskAndSuspicion,
   serversAreSlow,
   serversOf,
   serversRestart,
   serversStop,
   type ServiceScenario,
   suspicionAnd,
+  transfersOverlap,
 } from "./service-scenarios.ts"
 import { answers, chunking, clientsOf, finish, linearizability, retryGhosts, workloadOptions } from "./workload.ts"
 
@@ -103,6 +108,7 @@ const clientRestarts: Scenario = {
 }
 /** Two clients share one session, and a message is duplicated. */
 const expires: Scenario = { counts: true, maxSessions: 1, network: unordered({ duplication: 1 }) }
+const duplicatesOnce = { network: unordered({ duplication: 1 }) }
 const inChunks = amended(restarts, { chunkLength: 100, network: unordered() })
 /** s2 may restart between two chunks of its first state. */
 const joinsInChunks: Scenario = {
@@ -251,11 +257,31 @@ export const primaryBackupSuite: Suite = suite({
     holds("restarts-between-chunks", "A backup restarts during its state transfer", {
       constants: writes, model: omitting(modelWith(joinsInChunks, safe, answers), "mayTakeOver"),
     }),
+    holds("two-transfers", "A joining server restarts, and the chunks of two state transfers are reordered", {
+      constants: idle, model: omitting(modelWith(transfersOverlap, safe), "mayTakeOver"), ignores: ["failures"],
+    }),
     holds("counter-stops", "A server stops while a client increments a counter", {
       constants: writes, model: modelWith(counts, safe, answers),
     }),
     holds("client-restarts", "A client restarts, and the primary stops", {
       constants: writes, model: modelWith(clientRestarts, safe, finish), covers: ["clientRestart + crashStop"],
+    }),
+    holds("client-loses-disk", "The primary stops, and a client loses its disk", {
+      constants: writes, model: modelWith(lostDiskAndStop, finish), ignores: ["failures"],
+      covers: ["retry + crashStop + replacement"],
+    }),
+    holds("lost-disk-and-sessions", "A client restarts and loses its disk, and a reader competes for its session", {
+      constants: { ...base, servers: 1 }, ignores: ["failures"],
+      model: modelWith(lostDiskAndSessions, linearizability, finish),
+      covers: ["reads + expiry + clientRestart + crashRecovery + replacement"],
+    }),
+    holds("lost-disk-and-restart", "A client loses its disk, and a joining server restarts", {
+      constants: writes, model: modelWith({ ...lostDiskAndRestart, members: ["s1"] }, finish), ignores: ["failures"],
+      covers: ["join + serverRestart + replacement"],
+    }),
+    holds("lost-disk-and-slow", "A client loses its disk, and a server is wrongly suspected; a message is duplicated", {
+      constants: writes, model: modelWith(amended(lostDiskAndSuspicion, duplicatesOnce), finish),
+      covers: ["wrongSuspicions + duplication + replacement"],
     }),
     holds("sessions-expire", "Two clients compete for one session, and a message is duplicated", {
       constants: expiring, model: modelWith(expires, safe, finish), covers: ["expiry + duplication"],

@@ -3,8 +3,11 @@
  *
  * @module
  */
-import { type Detector, type DetectorKind, type Faults, names } from "../../../src/index.ts"
+import { type AnyModel, type Detector, type DetectorKind, type Faults, names, unordered } from "../../../src/index.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
+import { firstView, serviceClient } from "../../../src/replication/index.ts"
 import type { Timing } from "../configuration-rows.ts"
+import { acceptingDataLoss } from "../data-loss.ts"
 import { restricted } from "../restriction.ts"
 import { type Clients, clientsOf, type Workload } from "./workload.ts"
 
@@ -48,6 +51,63 @@ export const suspicionAnd = (fault: "crashRecovery" | "crashStop", of: ReadonlyA
 
 /** The object is a counter, and the first client restarts. */
 export const clientRestarts = { counts: true, faults: { crashRecovery: { total: 1, of: ["c1"] } } }
+
+type FaultScenario = Omit<ServiceScenario, "detector">
+
+/** The options of a client do not affect how it starts on a new disk. */
+const anyClient = serviceClient({ view: firstView(["s1"], ["s1"]), operations: [], requests: 0, serverFor: () => "s1" })
+
+/** Adds a fault to a scenario: the first client loses the disk on which it keeps the view and its sequence numbers. */
+const losingClientDisk = <C extends FaultScenario>(scenario: C): C & Required<Timing> => ({
+  ...scenario,
+  faults: { ...scenario.faults, replacement: { total: 1, each: 1, of: ["c1"] } },
+  timers: (model) => acceptingDataLoss(scenario.timers?.(model) ?? model, anyClient),
+})
+
+const isQuiet = (s: AnyState, isOrdered: boolean): boolean =>
+  isOrdered
+    ? Object.values<ReadonlyArray<unknown>>(s.channels).every(({ length }) => length === 0)
+    : s.network.where({ _tag: "Envelope" }).length === 0
+
+const oneEventAtATime = (model: AnyModel): AnyModel =>
+  restricted(
+    "requests, timeouts and faults occur only while no message is in flight and no process is down",
+    (action, s) => {
+      if (Object.values(s.status).some((status) => status === "down" || status === "wiped")) {
+        return action === "restart" || action === "replace"
+      }
+      return action === "deliver" || action === "redeliver" || isQuiet(s, "channels" in model.variables)
+    },
+  )(model)
+
+/** The first client loses its disk between the other events of a scenario, which keeps the state space small. */
+export const lostDiskBetween = <C extends FaultScenario>(scenario: C): C => {
+  const losing = losingClientDisk(scenario)
+  return { ...losing, timers: (model) => oneEventAtATime(losing.timers(model)) }
+}
+
+/** The first server stops permanently, and the first client loses its disk at any time. */
+export const lostDiskAndStop = losingClientDisk({
+  recordsRetries: true,
+  faults: { crashStop: { total: 1, of: ["s1"] } },
+})
+
+/** s2 restarts, and the first client loses its disk. */
+export const lostDiskAndRestart = lostDiskBetween({ faults: { crashRecovery: { total: 1, each: 1, of: ["s2"] } } })
+
+/** Servers are wrongly suspected, and the first client loses its disk. */
+export const lostDiskAndSuspicion = (constants: Servers) => lostDiskBetween(serversAreSlow(constants))
+
+/** The first client restarts, and also loses its disk. Two clients share one session. */
+export const lostDiskAndSessions = lostDiskBetween({ ...clientRestarts, maxSessions: 1 })
+
+/** s2 restarts while it joins s1, so the chunks of its first state transfer can arrive among those of the second. */
+export const transfersOverlap = {
+  members: ["s1"],
+  chunkLength: 100,
+  network: unordered(),
+  faults: { crashRecovery: { total: 1, of: ["s2"] } },
+}
 
 /** s2 joins s1, which then stops or restarts. No protocol can survive an earlier failure of the only copy. */
 export const leaderFailsAfterJoin = {

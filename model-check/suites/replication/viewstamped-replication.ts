@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { andThen, defer, ignore } from "../../../src/index.ts"
+import { andThen, defer, ignore, unordered } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { omitting } from "../configuration-rows.ts"
@@ -37,6 +37,7 @@ import {
   modelWith,
   onlySecondTimesOut,
   overlapping,
+  recoveriesInChunks,
   responsesLost,
   restartingClient,
   safe,
@@ -44,9 +45,10 @@ import {
   viewsSettle,
   violating,
   watched,
+  withLostDisk,
   withoutCommitMessages,
 } from "./viewstamped-replication/service.ts"
-import { finish } from "./workload.ts"
+import { finish, linearizability } from "./workload.ts"
 
 const slow = { ...base, suspicions: 1 }
 const twoCrashes = { ...slow, crashes: 2 }
@@ -54,6 +56,12 @@ const twoCrashes = { ...slow, crashes: 2 }
 const idleCrashes = { ...twoCrashes, writers: 0 }
 
 const unacknowledged = { acknowledgedHeartbeats: false } as const
+
+const primaryStops = { recordsRetries: true, faults: { crashStop: { total: 1, of: ["r1"] } } }
+const restartAndDuplicate = {
+  network: unordered({ duplication: 1 }),
+  faults: { crashRecovery: { total: 1, each: 1, of: ["r3"] } },
+}
 
 const threeRestart = { ...base, replicas: 5, writers: 0, crashes: 3, recovery: "viewOnDisk" } as const
 const recovering = { ...slow, writers: 0, crashes: 1, recovery: "viewOnDisk" } as const
@@ -150,6 +158,10 @@ export const viewstampedReplicationSuite: Suite = suite({
       constants: { ...base, crashes: 1 },
       model: modelWith((constants) => ({ ...crashesDetected(constants), chunkLength: 120 }), safe, answers),
     }),
+    holds("two-transfers", "A replica restarts twice, and the chunks of two responses are reordered", {
+      constants: { ...base, writers: 0 }, model: modelWith(recoveriesInChunks, safe, viewsSettle),
+      ignores: ["crashes", "stops"],
+    }),
     violating("majority-stops", "Two of three replicas stop", {
       constants: { ...base, stops: 2 }, scenario: {}, violates: "answers", steps: 4,
     }),
@@ -240,6 +252,24 @@ export const viewstampedReplicationSuite: Suite = suite({
     }),
     holds("client-restarts", "A client restarts and sends another request", {
       constants: base, model: modelWith(restartingClient, safe, finish), covers: ["clientRestart + crashRecovery"],
+    }),
+    holds("client-loses-disk", "The primary stops, and a client loses its disk", {
+      constants: base, model: modelWith(withLostDisk(primaryStops), finish), ignores: ["crashes", "stops"],
+      covers: ["retry + crashStop + replacement"],
+    }),
+    holds("lost-disk-and-sessions", "A client restarts and loses its disk, and a reader competes for its session", {
+      constants: { ...base, readers: 1 }, ignores: ["crashes", "stops"],
+      model: modelWith(withLostDisk({ ...restartingClient, maxSessions: 1 }), linearizability, finish),
+      covers: ["reads + expiry + clientRestart + crashRecovery + replacement"],
+    }),
+    holds("lost-disk-and-restart", "A client loses its disk, a backup restarts, and a message is duplicated", {
+      constants: base, model: modelWith(withLostDisk(restartAndDuplicate), finish), ignores: ["crashes", "stops"],
+      covers: ["serverRestart + duplication + replacement"],
+    }),
+    holds("lost-disk-and-slow", "A client loses its disk, and the primary is wrongly suspected", {
+      constants: slow, ignores: ["crashes", "stops"],
+      model: modelWith(withLostDisk({ faults: {}, timers: onlySecondTimesOut }), finish),
+      covers: ["wrongSuspicions + replacement"],
     }),
     holds("restarts-in-view-change", "A replica restarts during a view change", {
       constants: recovering, model: modelWith(watched(lastRestarts), safe, lemmas, viewsSettle),

@@ -45,7 +45,7 @@ import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import { restricted } from "../../restriction.ts"
 import { withDeafServer } from "../deaf-server.ts"
-import { busy, clientRestarts } from "../service-scenarios.ts"
+import { busy, clientRestarts, lostDiskBetween } from "../service-scenarios.ts"
 import { chunking, clientsOf, linearizability, retryGhosts, type Workload, workloadOptions } from "../workload.ts"
 
 /** The constants of the suite. */
@@ -218,6 +218,17 @@ export const backupsRestart = amended(crashesDetected, { crashing: backups })
 
 /** The first client restarts, and primaries send no `Commit` messages. */
 export const restartingClient: Scenario = { ...clientRestarts, timers: withoutCommitMessages }
+
+/** Adds a client that loses its disk to a scenario. Primaries send no `Commit` messages. */
+export const withLostDisk = (scenario: Scenario): Scenario =>
+  lostDiskBetween({ timers: withoutCommitMessages, ...scenario })
+
+/** r3 restarts twice, so the chunks of two responses to its recoveries can arrive among each other. */
+export const recoveriesInChunks: Scenario = {
+  chunkLength: 80,
+  faults: { crashRecovery: { total: 2, of: ["r3"] } },
+  timers: withoutCommitMessages,
+}
 
 /** Each message arrives once, and r3 may restart during a view change. */
 export const lastRestarts: Scenario = { crashing: (all) => all.slice(-1), timers: withoutCommitMessages }

@@ -4,9 +4,10 @@
  * @module
  */
 import type { RuleBug } from "../../rule-bug.ts"
+import { CHUNKS_OF_TWO_TRANSFERS, NO_VIEW_AFTER_LOST_DISK } from "../../shared-bugs.ts"
 import { edit } from "../../source-edits.ts"
 
-/** One bug for each property. */
+/** One bug for each property, and those that need a rare situation. */
 export const bugs: ReadonlyArray<RuleBug> = [
   {
     name: "the manager hands over to a server that has no state yet",
@@ -45,5 +46,17 @@ export const bugs: ReadonlyArray<RuleBug> = [
         `view.number < state.view.number ? ignore`,
       ),
     ],
+  },
+  {
+    name: "a client that has lost its disk does not ask for the view",
+    violates: "nobodyWaits",
+    foundBy: "client-loses-disk",
+    edits: [NO_VIEW_AFTER_LOST_DISK],
+  },
+  {
+    name: "a replica joins the chunks of two state transfers",
+    violates: "nobodyWaits",
+    foundBy: "two-transfers",
+    edits: [CHUNKS_OF_TWO_TRANSFERS],
   },
 ]

@@ -6,7 +6,7 @@
 import type { RuleBug } from "../../rule-bug.ts"
 import { edit } from "../../source-edits.ts"
 
-/** One bug for each property. */
+/** One bug for each property, and those that need a rare situation. */
 export const bugs: ReadonlyArray<RuleBug> = [
   {
     name: "the service remembers only the latest key",
@@ -19,5 +19,11 @@ export const bugs: ReadonlyArray<RuleBug> = [
     violates: "workerDuties",
     foundBy: "one-crash",
     edits: [edit("replication/redundant-workers", `isDone: Schema.Boolean,`, `}, volatile: { isDone: Schema.Boolean,`)],
+  },
+  {
+    name: "a worker's back-off overflows after 32 attempts",
+    violates: "backsOff",
+    foundBy: "long-outage",
+    edits: [edit("replication/redundant-workers", `wait(attempt)`, `wait((attempt - 1) % 32 + 1)`)],
   },
 ]

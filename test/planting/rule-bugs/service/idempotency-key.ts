@@ -6,7 +6,7 @@
 import type { RuleBug } from "../../rule-bug.ts"
 import { edit } from "../../source-edits.ts"
 
-/** One bug for each rule. */
+/** One bug for each rule, and those that need a rare situation. */
 export const bugs: ReadonlyArray<RuleBug> = [
   {
     name: "a client's new key evicts its previous one",
@@ -45,5 +45,11 @@ export const bugs: ReadonlyArray<RuleBug> = [
     violates: "keepsFinalResponse",
     foundBy: "two-keys",
     edits: [edit("service/idempotency-key", `isAnswered(state) || answer.key !== key`, `answer.key !== key`)],
+  },
+  {
+    name: "a client's back-off overflows after 32 attempts",
+    violates: "repeatsRequest",
+    foundBy: "long-outage",
+    edits: [edit("service/idempotency-key", `wait(attempt)`, `wait((attempt - 1) % 32 + 1)`)],
   },
 ]

@@ -6,7 +6,7 @@
 import type { RuleBug } from "../../rule-bug.ts"
 import { edit } from "../../source-edits.ts"
 
-/** One bug for each rule. */
+/** One bug for each rule, and those that need a rare situation. */
 export const bugs: ReadonlyArray<RuleBug> = [
   {
     name: "it gives up with one attempt left",
@@ -35,5 +35,11 @@ export const bugs: ReadonlyArray<RuleBug> = [
       `send(service, tried.call)`,
       `send(service, { ...tried.call, request: null })`,
     )],
+  },
+  {
+    name: "a retrier's back-off overflows after 32 attempts",
+    violates: "backsOff",
+    foundBy: "long-outage",
+    edits: [edit("service/retry-budget", `wait(tried.attempt)`, `wait((tried.attempt - 1) % 32 + 1)`)],
   },
 ]
