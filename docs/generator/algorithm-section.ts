@@ -10,8 +10,8 @@ import { EXTENSIONS } from "./algorithm/extensions.ts"
 import type { Role } from "./algorithm/roles.ts"
 import type { Field } from "./algorithm/schemas.ts"
 import { variablesOf } from "./algorithm/variables.ts"
-import { code, codeMarkup, counted, folded, inline, type Section, section } from "./markup.ts"
-import { sourcePageOf } from "./source-page.ts"
+import { code, codeMarkup, counted, type Definition, folded, inline, type Section, section } from "./markup.ts"
+import { sourceAnchorOf, sourcePageOf } from "./source-page.ts"
 import { linked, type Links, pageOf, type Subject } from "./subject.ts"
 
 /** The heading and the explanation of each kind of state. */
@@ -45,6 +45,14 @@ export const isDetail = ({ name }: Role, roles: ReadonlyArray<Role>): boolean =>
 
 /** The anchor of a role on its page. */
 const idOf = ({ name }: Role): string => `role-${name}`
+
+/** A subject's own roles for the search, each with the names of its state and its messages. */
+export const roleDefinitions = ({ roles = [] }: Subject): ReadonlyArray<Definition> =>
+  roles.filter(({ definedBy }) => definedBy === undefined).map((role) => ({
+    id: idOf(role),
+    name: role.name,
+    text: `State and messages: ${[...role.state, ...role.messages].map(({ name }) => name).join(", ")}`,
+  }))
 
 /** The anchor of a definition that a role's code uses. Files may have definitions of the same name, which get none. */
 const anchorOf = ({ helpers, name }: Role, word: string): string | undefined =>
@@ -138,7 +146,7 @@ const roleMarkup = (subject: Subject, role: Role, links: Links, isOpen: boolean)
   const { basis = "the basic algorithm", extensions = [] } = EXTENSIONS[name] ?? {}
   const isExtended = extensions.length > 0
   const files = filesOf(role).filter((path) => subject.files.some((file) => file.path === path))
-    .map((path) => `<a href="${sourcePageOf(subject)}.html#${path}">${path}</a>`)
+    .map((path) => `<a href="${sourcePageOf(subject)}.html#${sourceAnchorOf(role, path)}">${path}</a>`)
   const options = fieldsMarkup("Parameters", parameters, render)
   return folded(
     titleMarkup(role),

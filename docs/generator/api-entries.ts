@@ -175,7 +175,7 @@ export class ApiEntries {
     return `<ul class="list">${items.join("\n")}</ul>`
   }
 
-  /** The items of the search index for an entry, and for each of its options, since readers look those up by name. */
+  /** The items of the search index for an entry, and for its options and members, which readers look up by name. */
   search(entry: Entry): ReadonlyArray<SearchEntry> {
     if (!isExported(entry)) return []
     const { declarations: [first], from, module, name } = entry
@@ -187,10 +187,10 @@ export class ApiEntries {
       isAdvanced: isAdvanced(entry),
       text: textOf(this.summary(member)),
     })
-    const options = name.endsWith("Options") ? membersOf(entry) : []
+    const members = membersOf(entry).filter(({ id }) => !this.byId.has(id))
     return [
       found("api", first, from === undefined ? module : `${from}(…)`, urlOf(entry)),
-      ...options.map((option) => found("detail", option, name, `${urlOf(entry)}.${option.name}`)),
+      ...members.map((member) => found("detail", member, name, `${urlOf(entry)}.${member.name}`)),
     ]
   }
 }

@@ -37,11 +37,23 @@ const propertyItem = (subject: Subject, links: Links, { checked, name, statement
   return `${target(name)}**\`${name}\`** (${evidence.join("; ")}): ${sentence(words)}`
 }
 
-const bugItem = ({ configuration, name, property, steps, suite }: CitedBug, isExplorable: boolean): string => {
+const explorerUrl = ({ configuration, suite }: CitedBug): string =>
+  `../explore.html?${suite.name}/${configuration.name}`
+
+/** The address of a bug's run: its diagram on this page, or else the explorer. Markdown can only name the run. */
+const runUrl = ({ checked, suite }: Subject, bug: CitedBug, isExplorable: boolean): string => {
+  const isDrawn = checked.some(({ outcome }) => outcome.configuration === bug.name)
+  const story = isDrawn ? suite?.page?.configurations[bug.name]?.story : undefined
+  if (story !== undefined) return `#${story.id}`
+  return isExplorable ? explorerUrl(bug) : `#${anchorOf(bug.name)}`
+}
+
+const bugItem = (bug: CitedBug, isExplorable: boolean): string => {
+  const { configuration, name, property, steps, suite } = bug
   const path = `${suite.name}/${configuration.name}`
   const { label } = FAILURE_KINDS[kindOf(suite.page, configuration.name)]
   const description = scenarioWords({ suite }, configuration)
-  return `${target(name)}**${label}:** ${isExplorable ? `[${description}](../explore.html?${path})` : description}. ` +
+  return `${target(name)}**${label}:** ${isExplorable ? `[${description}](${explorerUrl(bug)})` : description}. ` +
     `This violates \`${property}\`${steps ? ` in ${counted(steps, "step")}` : ""}: \`${path}\`.`
 }
 
@@ -52,7 +64,7 @@ const partsOf = (subject: Subject, links: Links, isExplorable: boolean) => {
   const { bugs, properties } = citationsOf(subject.suite!)
   const prose = blocks(...whyItWorks.map(unwrapped), labelled("Our version", departures && unwrapped(departures)))
     .replaceAll(PROPERTY, (_, name: string) => `[\`${name}\`](#${anchorOf(name)})`)
-    .replaceAll(BUG, (_, name: string) => `](#${anchorOf(name)})`)
+    .replaceAll(BUG, (_, name: string) => `](${runUrl(subject, bugs.find((bug) => bug.name === name)!, isExplorable)})`)
   const cited = blocks(
     "These properties check the steps of the argument:",
     list(properties.map((one) => propertyItem(subject, links, one))),

@@ -1,9 +1,21 @@
 /**
- * Checks the links between the pages of the site.
+ * Checks the links between the pages of the site, and their anchors.
  *
  * @module
  */
 import { posix } from "node:path"
+
+const withoutScripts = (html: string): string => html.replaceAll(/(<script[^>]*>)[^]*?<\/script>/g, "$1")
+
+const idsIn = (html: string): ReadonlyArray<string> =>
+  Array.from(html.matchAll(/<\w[^<>]* id="([^"]+)"/g), ([, id]) => id)
+
+/** A message for each id that a page uses twice. The second element would get the links or the style of the first. */
+export const duplicateIds = (files: ReadonlyMap<string, string>): ReadonlyArray<string> =>
+  [...files].filter(([path]) => path.endsWith(".html")).flatMap(([path, html]) =>
+    [...Map.groupBy(idsIn(withoutScripts(html)), (id) => id)].filter(([, uses]) => uses.length > 1)
+      .map(([id]) => `${path} has several elements with the id ${id}; rename one`)
+  )
 
 /** A message for each link to a missing file or anchor, given the site's text files by path, and its other paths. */
 export const deadLinks = (
@@ -11,10 +23,8 @@ export const deadLinks = (
   others: ReadonlySet<string> = new Set(),
 ): ReadonlyArray<string> => {
   const pages = [...files].filter(([path]) => path.endsWith(".html"))
-    .map(([path, html]) => [path, html.replaceAll(/(<script[^>]*>)[^]*?<\/script>/g, "$1")] as const)
-  const anchors = new Map(
-    pages.map(([path, html]) => [path, new Set(Array.from(html.matchAll(/ id="([^"]+)"/g), ([, id]) => id))]),
-  )
+    .map(([path, html]) => [path, withoutScripts(html)] as const)
+  const anchors = new Map(pages.map(([path, html]) => [path, new Set(idsIn(html))]))
   return pages.flatMap(([path, html]) =>
     [...new Set(Array.from(html.matchAll(/<\w+ [^>]*?(?:href|src)="(?!\w+:)([^"]*)"/g), ([, url = ""]) => url))]
       .flatMap(

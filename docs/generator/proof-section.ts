@@ -8,7 +8,7 @@ import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import { instantiate } from "../../src/system/proof/instance.ts"
 import { conditionsOf } from "../../src/system/proof/summary.ts"
 import { blocks, collapsed, headed, labelled, list, literal, literalWithCode } from "./markdown.ts"
-import { counted, folded, proseMarkup } from "./markup.ts"
+import { counted, type Definition, folded, proseMarkup } from "./markup.ts"
 import { unknownWords } from "./proof-unknowns.ts"
 import { type NamedSummary, provedOf, type Subject } from "./subject.ts"
 
@@ -92,10 +92,15 @@ export const markdownProofs = ({ proofs = [] }: Subject): string => {
   return blocks("### Proof", shared, collapsed(PREMISES, premises), ...all)
 }
 
-const lemmasMarkup = ({ statements }: NamedSummary): string => {
-  const lemmas = statements.filter(({ kind }) => kind === "lemma")
-  const entries = lemmas.map(({ description, name }) =>
-    `<div><dt><code>${name}</code></dt><dd>${escaped(description)}</dd></div>`
+/** The lemmas of a proof on the site. */
+export const lemmasOf = ({ name: proof, statements }: NamedSummary): ReadonlyArray<Definition> =>
+  statements.filter(({ kind }) => kind === "lemma")
+    .map(({ description, name }) => ({ id: `${proof}/${name}`, name, text: description }))
+
+const lemmasMarkup = (proof: NamedSummary): string => {
+  const lemmas = lemmasOf(proof)
+  const entries = lemmas.map(({ id, name, text }) =>
+    `<div id="${id}"><dt><code>${name}</code></dt><dd>${escaped(text)}</dd></div>`
   )
   return lemmas.length === 0 ? "" : folded(
     counted(lemmas.length, "lemma"),

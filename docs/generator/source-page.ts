@@ -5,6 +5,7 @@
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
+import type { Role } from "./algorithm/roles.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
 import { codeMarkup, proseMarkup } from "./markup.ts"
 import type { Page } from "./site-page.ts"
@@ -18,16 +19,29 @@ const markdownOf = (comment: string): string =>
     .replaceAll(/^@example ?(.*)$/gm, (_, title: string) => `\n**Example.** ${title}\n`)
     .replaceAll(/^@\w+.*$/gm, "")
 
+const anchorOf = (path: string, constant: string | undefined): string =>
+  constant === undefined ? path : `${path}:${constant}`
+
+/** The anchor at which a file's part of a role begins: its first rule there. */
+export const sourceAnchorOf = ({ rules }: Role, path: string): string =>
+  anchorOf(path, rules.find((rule) => rule.path === path)?.constant)
+
+/** Splits code before each doc comment, and before each top-level constant that has none. */
+const DECLARATION = /^(?=\/\*\*)|(?<!\*\/\n)^(?=(?:export )?const \w)/m
+
 /** A source file as prose and code, without the doc comment of its module and its imports. */
-const literate = ({ text }: Pick<DocumentedFile, "text">, links: Links): string =>
+const literate = ({ path, text }: DocumentedFile, links: Links): string =>
   text.replace(/^\/\*\*[^]*?\*\/\n/, "").replaceAll(/^import [^]*?from ".*"\n/gm, "")
-    .split(/^(\/\*\*[^]*?\*\/)\n/m)
-    .map((part, index) => {
-      if (part.trim() === "") return ""
-      // `split` puts the comments at the odd positions.
-      return index % 2 === 1
-        ? `<div class="prose">${proseMarkup(linked(markdownOf(part), links))}</div>`
-        : codeMarkup(part.replaceAll("* @internal", "* Not part of the public API."))
+    .split(DECLARATION).filter((part) => part.trim() !== "")
+    .map((part) => {
+      const [, comment, code] = /^(\/\*\*[^]*?\*\/\n)?([^]*)/.exec(part)!
+      const [, constant] = /^(?:export )?const (\w+)/.exec(code) ?? []
+      return [
+        `<div${constant === undefined ? "" : ` id="${anchorOf(path, constant)}"`}>`,
+        comment === undefined ? "" : `<div class="prose">${proseMarkup(linked(markdownOf(comment), links))}</div>`,
+        code.trim() === "" ? "" : codeMarkup(code.replaceAll("* @internal", "* Not part of the public API.")),
+        "</div>",
+      ].join("")
     })
     .join("\n")
 

@@ -6,7 +6,7 @@
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
 import type { ProtocolPage } from "../../model-check/suite-definition/protocol-page.ts"
-import { algorithmSection } from "./algorithm-section.ts"
+import { algorithmSection, roleDefinitions } from "./algorithm-section.ts"
 import { argumentSection } from "./argument.ts"
 import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
@@ -14,7 +14,7 @@ import { evidenceLines } from "./evidence.ts"
 import { faultMatrixSection } from "./fault-matrix-section.ts"
 import { storyLabel } from "./kind-label.ts"
 import { kitSection } from "./kit-section.ts"
-import { folded, inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
+import { type Definition, folded, inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
 import { sourceMarkdown } from "./publications.ts"
@@ -137,8 +137,11 @@ const descriptionOf = (subject: Subject): string => {
   return textOf(inline(suite?.page?.purpose ?? suite?.description ?? PROBLEMS[name] ?? titleOf(subject)))
 }
 
-/** The search entries of a subject: its page, and each of its stories. */
-export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
+/** The search entries of a subject: its page, its stories, its roles, and these properties. */
+export const searchEntries = (
+  subject: Subject,
+  properties: ReadonlyArray<Definition> = [],
+): ReadonlyArray<SearchEntry> => {
   const { page, source } = subject.suite ?? {}
   const [title, url] = [titleOf(subject), pathOf(subject)]
   const text = [
@@ -150,6 +153,9 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
     page?.doesNotPromise,
     page?.surprise,
   ]
+  const entryOf = (kind: SearchEntry["kind"]) => ({ id, name, text }: Definition): SearchEntry => (
+    { kind, title: name, context: title, url: `${url}#${id}`, isAdvanced: isPorted(subject), text }
+  )
   return [
     {
       kind: "specification",
@@ -170,6 +176,8 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
         text: textOf(inline(story.why)),
       }]
     ),
+    ...roleDefinitions(subject).map(entryOf("detail")),
+    ...properties.map(entryOf("property")),
   ]
 }
 
@@ -198,6 +206,6 @@ export const specificationPage = (subject: Subject, links: Links): Page => {
     outline: [...sections, ...last].map(({ id, title }) => ({ id, title })),
     isWide: true,
     scripts: suite?.page?.group === "balance" ? ["load-charts.js"] : [],
-    search: searchEntries(subject),
+    search: searchEntries(subject, properties?.defined),
   }
 }

@@ -127,12 +127,16 @@ export const linked = (
   urlOf = (name: string, story: string): string => `${pageOf({ name })}.html${story}`,
 ): string =>
   markdown
-    .replaceAll(/\{@link (?:[\w/]+!)?([\w.]+)\s*(?:\|\s*([^}]+))?\}/g, (_, name: string, text: string | undefined) => {
-      const page = functions.get(name)
-      const shown = text?.trim() ?? `\`${name}\``
-      const url = page === undefined ? api.get(name)?.replace(/^/, "../") : `${page}.html`
-      return url === undefined ? shown : `[${shown}](${url})`
-    })
+    .replaceAll(
+      // The compiler prints a link with a space after its first word: `touchstone /balance!roundRobin`.
+      /\{@link\s+(?:[\w/ ]+!)?([\w.]+)\s*(?:\|\s*([^}]+))?\}/g,
+      (_, name: string, text: string | undefined) => {
+        const page = functions.get(name)
+        const shown = text?.trim() ?? `\`${name}\``
+        const url = page === undefined ? api.get(name)?.replace(/^/, "../") : `${page}.html`
+        return url === undefined ? shown : `[${shown}](${url})`
+      },
+    )
     .replaceAll(/\]\(([a-z]+\/[a-z-]+)(#[a-z\d-]+)?\)/g, (_, name: string, story = "") => {
       if (!titles.has(name)) throw new Error(`a page links to ${name}, which has no page`)
       return `](${urlOf(name, story)})`

@@ -71,9 +71,8 @@ export const failoverProperties = (
  * |---|---|---|
  * | `mayTakeOver` | every running complete member has every acknowledged request | `∀ running s ∈ view.complete, c : applied[s][c] ≥ completed[c]` |
  *
- * @param restarts - whether servers can restart without their state. If so, such a server is exempt; otherwise every
- *   complete member must have a state.
- * @param views - the name of the process that owns the view.
+ * @param options - `restarts` says whether servers can restart without their state. If so, such a server is exempt;
+ *   otherwise every complete member must have a state. `views` names the process that owns the view.
  *
  * @category Failover
  */

@@ -1,16 +1,17 @@
 /** Tests specification pages from disk in a real browser: with a keyboard, on a phone, and for screen readers. */
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { expect, it } from "vitest"
+import { afterAll, expect, it } from "vitest"
 import { assets } from "../../docs/generator/assets.ts"
 import { navigation } from "../../docs/generator/navigation.ts"
 import { sitePage } from "../../docs/generator/site-page.ts"
 import { specificationIndex } from "../../docs/generator/specification-index.ts"
 import { specificationPage } from "../../docs/generator/specification-page.ts"
 import { judge, operationsOf, timeLinePage } from "../../model-check/oracle/index.ts"
+import { traceMarkup } from "../../model-check/report/diagram/space-time-drawing.ts"
 import { renderOutcome } from "../../model-check/report/outcome/rendered.ts"
 import { textRenderer } from "../../model-check/report/reporters/outcome-text.ts"
 import { page, withDiagrams } from "../../model-check/report/reporters/page.ts"
@@ -28,29 +29,45 @@ const STALE = operationsOf<RegisterOperation, RegisterResult>([
   { process: "b", _tag: "Ok", result: { _tag: "ReadOk", value: 0 } },
 ])
 
-it("pages are accessible, and work by keyboard, in print and on a phone", { timeout: 120_000 }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), "touchstone-pages-"))
-  const subjects = await Promise.all([
-    subjectOf("commit/two-phase-commit", ["nothing-fails-2", "blocked-2", "sabotage-impatient-abort"]),
-    subjectOf("balance/round-robin", ["stable", "restarts"]),
-  ])
-  const pages = [specificationIndex(subjects), ...subjects.map((subject) => specificationPage(subject, links))]
-  const files = {
-    ...await assets(pages.flatMap(({ search = [] }) => search)),
-    ...Object.fromEntries(pages.map((page) => [page.path, sitePage(page, navigation({}))])),
-    // The reports that the CLI writes.
-    "results.html": [
-      ...page([{ outcome: renderOutcome(subjects[0].checked[1].outcome, withDiagrams(textRenderer)) }], []),
-    ]
-      .join(""),
-    "history.html": timeLinePage("A store", STALE, judge(register(0), STALE)),
-  }
-  for (const [file, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, file)), { recursive: true })
-    writeFileSync(join(folder, file), text)
-  }
-  const address = (file: string) => pathToFileURL(join(folder, file)).href.replace("%23", "#")
+const folder = mkdtempSync(join(tmpdir(), "touchstone-pages-"))
+afterAll(() => rmSync(folder, { recursive: true }))
 
+const subjects = await Promise.all([
+  subjectOf("commit/two-phase-commit", ["nothing-fails-2", "blocked-2", "sabotage-impatient-abort"]),
+  subjectOf("balance/round-robin", ["stable", "restarts"]),
+])
+
+/** Diagrams with the lanes of failover, the shop and chain replication, and with long names at both ends. */
+const lanesPage = {
+  path: "lanes.html",
+  title: "Lanes",
+  description: "",
+  body: [
+    ["operator", "manager", "s1", "s2", "c1"],
+    ["c1", "inventory.views", "inventory.s1", "inventory.s2", "payment.server", "balancer", "o1"],
+    ["views", "s1", "s2", "s3", "c1", "c2"],
+    ["a", "warehouse.consumer", "b", "c", "the.orchestrator.of.orders"],
+  ].map((lanes) => traceMarkup({ lanes, rows: [], messages: [], state: { columns: [], rows: [] } })).join(""),
+}
+
+const pages = [specificationIndex(subjects), ...subjects.map((subject) => specificationPage(subject, links))]
+const files = {
+  ...await assets(pages.flatMap(({ search = [] }) => search)),
+  ...Object.fromEntries([...pages, lanesPage].map((page) => [page.path, sitePage(page, navigation({}))])),
+  // The reports that the CLI writes.
+  "results.html": [
+    ...page([{ outcome: renderOutcome(subjects[0].checked[1].outcome, withDiagrams(textRenderer)) }], []),
+  ]
+    .join(""),
+  "history.html": timeLinePage("A store", STALE, judge(register(0), STALE)),
+}
+for (const [file, text] of Object.entries(files)) {
+  mkdirSync(dirname(join(folder, file)), { recursive: true })
+  writeFileSync(join(folder, file), text)
+}
+const address = (file: string) => pathToFileURL(join(folder, file)).href.replace("%23", "#")
+
+it("pages are accessible, and work by keyboard, in print and on a phone", { timeout: 120_000 }, async () => {
   await inBrowser(async ({ open, press, resize, showAs, until, value }) => {
     // `npm run docs:check` runs the same checks on the other kinds of pages.
     const names = ["results.html", "history.html", "specifications/commit-two-phase-commit.html"]
@@ -144,8 +161,59 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
     )
 
     for (const key of ["/", ..."2pc"]) await press(key)
-    await until(`document.querySelector("#results a")?.checkVisibility() === true`)
+    await until(`document.querySelector("#search-results a")?.checkVisibility() === true`)
     await press("Enter")
     await until(`location.pathname.endsWith("/commit-two-phase-commit.html")`)
+  })
+})
+
+it("the search recovers from a failure to load, and closes a phone's menu", { timeout: 120_000 }, async () => {
+  const index = join(folder, "assets/search-index.js")
+  await inBrowser(async ({ open, press, resize, until, value }) => {
+    await resize(390, 700)
+    await open(address("specifications/commit-two-phase-commit.html"))
+    const list = `document.querySelector("[role=listbox]")`
+    const search = async (query: string): Promise<string> => {
+      await value(`${list}.replaceChildren(); document.querySelector("#search").value = "${query}"`)
+      await value(`document.querySelector("#search").dispatchEvent(new Event("input"))`)
+      await until(`${list}.textContent !== ""`)
+      return value(`${list}.textContent`)
+    }
+    renameSync(index, `${index}.away`)
+    expect(await search("2pc")).toBe("The search index could not be loaded.")
+    renameSync(`${index}.away`, index)
+    await value(`document.querySelector("#menu").click()`)
+    expect(await search("all participants block")).toMatch(/^The coordinator crashes, and all participants/)
+    await value(`document.querySelector("#search").focus()`)
+    await press("Enter")
+    await until(`location.hash === "#everybody-waits" && document.querySelector(":target").open`)
+    const top = await value(`document.querySelector(":target").getClientRects()[0]?.top`)
+    expect(top).toBeGreaterThanOrEqual(0)
+    expect(top).toBeLessThan(200)
+  })
+})
+
+it("shows whole names of lanes on a phone, and whole state tables on a laptop", { timeout: 120_000 }, async () => {
+  await inBrowser(async ({ open, resize, value }) => {
+    await resize(390, 700)
+    await open(address("lanes.html"))
+    const damaged = await value(`[...document.querySelectorAll(".trace")].flatMap((trace) => {
+      const frame = trace.getBoundingClientRect()
+      const names = [...trace.querySelectorAll("text")].map((name) => [name.firstChild.data, name.getBoundingClientRect()])
+      return names.filter(([name, box], at) =>
+        name.endsWith("…") || box.left < frame.left || box.right > frame.right ||
+        names.slice(0, at).some(([, other]) => other.top === box.top && other.right > box.left)
+      ).map(([name]) => name)
+    })`)
+    expect.soft(damaged).toEqual([])
+
+    await resize(1_280, 800)
+    await open(address("specifications/commit-two-phase-commit.html"))
+    const hidden = await value(`[...document.querySelectorAll(".story")].map((story) => {
+      story.open = true
+      const { clientWidth, scrollWidth } = story.querySelector(".cells")
+      return scrollWidth - clientWidth
+    })`)
+    expect(hidden).toEqual([0, 0])
   })
 })

@@ -6,13 +6,15 @@ import type { ApiExport } from "../../docs/generator/api-declaration.ts"
 import type { ApiModule } from "../../docs/generator/api-model.ts"
 import { apiReference, ESSENTIALS } from "../../docs/generator/api-pages.ts"
 import { searcher, searchIndex } from "../../docs/generator/browser/search.ts"
-import { deadLinks } from "../../docs/generator/dead-links.ts"
+import { deadLinks, duplicateIds } from "../../docs/generator/dead-links.ts"
 import { guidePages } from "../../docs/generator/guides.ts"
 import { navigation } from "../../docs/generator/navigation.ts"
 import { sitePage } from "../../docs/generator/site-page.ts"
+import { sourcePage } from "../../docs/generator/source-page.ts"
 import { specificationIndex } from "../../docs/generator/specification-index.ts"
-import { searchEntries } from "../../docs/generator/specification-page.ts"
-import { readSubjects } from "../../docs/generator/subjects.ts"
+import { searchEntries, specificationPage } from "../../docs/generator/specification-page.ts"
+import { linked } from "../../docs/generator/subject.ts"
+import { linksOf, readSubjects } from "../../docs/generator/subjects.ts"
 
 let id = 0
 const exported = (name: string, category: string | undefined, more: Partial<ApiExport> = {}): ApiExport => ({
@@ -40,6 +42,8 @@ const touchstone: ApiModule = {
       kind: "interface",
       members: [exported("model", undefined), exported("action", undefined), always],
     }),
+    exported("Fencing", "Models", { kind: "type" }),
+    exported("pessimisticLock", "Models", { members: [exported("resendsExtend", undefined)] }),
     ...ESSENTIALS.filter((name) => !MEMBERS.has(name)).toSorted().map((name) => exported(name, "Checking")),
   ],
   reexports: [],
@@ -47,11 +51,18 @@ const touchstone: ApiModule = {
 const api = apiReference([touchstone])
 
 const subjects = readSubjects()
+const links = linksOf(subjects)
+const paxos = subjects.find(({ name }) => name === "consensus/single-decree-paxos")!
+const paxosPage = specificationPage(paxos, links)
 
 describe("the search", () => {
-  const pages = [...guidePages(subjects), specificationIndex(subjects), ...api.pages]
+  const pages = [...guidePages(subjects), specificationIndex(subjects), paxosPage, ...api.pages]
+  const others = subjects.filter((subject) => subject !== paxos)
   const search = searcher(
-    searchIndex([...pages.flatMap(({ search = [] }) => search), ...subjects.flatMap(searchEntries)]),
+    searchIndex([
+      ...pages.flatMap(({ search = [] }) => search),
+      ...others.flatMap((subject) => searchEntries(subject)),
+    ]),
   )
 
   it.each([
@@ -70,6 +81,10 @@ describe("the search", () => {
     ["redlo", "specifications/lock-redlock.html"],
     ["data loss", "specifications/index.html#acknowledged-writes-are-lost"],
     ["always", "api/touchstone.properties.html#variables.always"],
+    ["fencing", "specifications/lock-fenced-lease.html"],
+    ["Fencing", "api/touchstone.models.html#Fencing"],
+    ["resendsExtend", "api/touchstone.models.html#pessimisticLock.resendsExtend"],
+    ["decidedIsChosen", "specifications/consensus-single-decree-paxos.html#property-decidedIsChosen"],
     ["leadsTo", "api/touchstone.checking.html#leadsTo"],
   ])("for %s gives %s first", (query, url) => {
     expect(search(query)[0]?.url).toBe(url)
@@ -113,6 +128,17 @@ describe("the search", () => {
     expect(search(query).slice(0, 3).map(({ url }) => url)).toContain(url)
   })
 
+  it.each(["promisesAreKept", "oneValuePerBallot"])("finds the lemma %s at its definition", (name) => {
+    const [path, id] = search(name)[0].url.split("#")
+    expect(path).toBe(paxosPage.path)
+    expect(paxosPage.body).toContain(`id="${id}"><dt><code>${name}</code>`)
+  })
+
+  it("finds a role by the name of a message", () => {
+    expect(search("RequestPreVote").map(({ url }) => url))
+      .toContain("specifications/replication-raft-cluster.html#role-raftServer")
+  })
+
   it("does not take an acronym for the start of a word", () => {
     expect(search("CI").map(({ url }) => url)).not.toContain("specifications/service-circuit-breaker.html")
   })
@@ -132,6 +158,19 @@ describe("the search", () => {
 
   it.each(["", "   ", "the", "zzzzqqq", "(*"])("for %j gives nothing", (query) => {
     expect(search(query)).toEqual([])
+  })
+})
+
+describe("the source pages", () => {
+  it("resolve every link in the comment of a module", () => {
+    const files = subjects.flatMap((subject) => subject.files)
+    expect(files.filter(({ prose }) => linked(prose, links).includes("{@link")).map(({ path }) => path)).toEqual([])
+  })
+
+  it.each(["paxosAcceptor", "paxosProposer"])("have the code of %s where its link leads", (role) => {
+    const [, id] = new RegExp(`id="role-${role}"[^]*?Code: <a href="[^#]+#([^"]+)"`).exec(paxosPage.body)!
+    const [, below] = sourcePage(paxos, links).body.split(` id="${id}"`)
+    expect(/<i>const<\/i> (\w+)/.exec(below)?.[1]).toBe(`${role}Rules`)
   })
 })
 
@@ -189,6 +228,14 @@ describe("the API reference", () => {
       expect.stringContaining("open in touchstone/runtime mentions Gone,"),
       expect.stringContaining("open in touchstone/runtime mentions Lost,"),
     ])
+  })
+
+  it("may have a section with the title Results, since the search list has another id", () => {
+    const proof = { ...touchstone, name: "touchstone/proof", exports: [exported("ProofResult", "Results")] }
+    const html = sitePage(apiReference([proof]).pages.find(({ title }) => title === proof.name)!, [])
+    expect(duplicateIds(new Map([["proof.html", html]]))).toEqual([])
+    expect(duplicateIds(new Map([["twice.html", `${html}<p id="results">`]])))
+      .toEqual(["twice.html has several elements with the id results; rename one"])
   })
 
   it("is not built without an essential name", () => {

@@ -37,6 +37,8 @@ export interface Rule {
   readonly changes: ReadonlyArray<{ readonly name: string; readonly meaning: string }>
   /** The file of its code. */
   readonly path: string
+  /** The top-level constant that has its code. */
+  readonly constant: string | undefined
   /** The file and line. */
   readonly place: string
 }
@@ -138,6 +140,7 @@ const rulesOf = (
       extension: events[0].extension,
       changes: tagsOf(events[0].node, "extension"),
       path: events[0].named.getSourceFile().fileName,
+      constant: ts.findAncestor(events[0].named, isTopLevel)?.name.getText(),
       place: placeOf(events[0].node),
     })),
     terms: [...new Set([...helpers, ...handlers.flatMap(({ named, node }) => [named, node])])].flatMap((node) =>

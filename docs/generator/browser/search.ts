@@ -7,7 +7,7 @@ import MiniSearch, { type Options, type SearchOptions } from "minisearch"
 import { stemmer } from "stemmer"
 
 /** The weight of each kind of entry. It also orders entries whose name is exactly the query. */
-const WEIGHTS = { guide: 3, specification: 2.5, symptom: 2, api: 1, section: 1.5, detail: 0.5 } as const
+const WEIGHTS = { guide: 3, specification: 2.5, symptom: 2, api: 1, section: 1.5, detail: 0.5, property: 0.3 } as const
 
 /** The factor on the weight of an advanced entry. */
 const ADVANCED = 0.35
@@ -90,6 +90,15 @@ export const searchIndex = (entries: ReadonlyArray<SearchEntry>): string => {
   return JSON.stringify(index)
 }
 
+/**
+ * Whether a query is the name of an export. Such names are not stemmed, and a plain word means a type only if it is
+ * capitalised: "fencing" means neither `fenced` nor `Fencing`.
+ */
+const namesExport = (query: string, name: string): boolean =>
+  /^[A-Z][a-z]+$/.test(name)
+    ? name === query.trim()
+    : wordsOf(name).join(" ").toLowerCase() === wordsOf(query).join(" ").toLowerCase()
+
 /** Loads an index. Entries whose title or keyword is the whole query come first, then the rest by BM25. */
 export const searcher = (json: string): (query: string) => ReadonlyArray<SearchResult> => {
   const index = MiniSearch.loadJSON(json, OPTIONS)
@@ -115,19 +124,20 @@ export const searcher = (json: string): (query: string) => ReadonlyArray<SearchR
     const wanted = new Set([query, phrase, ...compounds].map(normal))
     const rank = (result: SearchResult): number => {
       const { isAdvanced, keywords = [], kind, title } = result
-      // A word in camel case, typed exactly, can only mean the export.
-      if (kind === "api" && title === query.trim() && /[a-z][A-Z]/.test(title)) return 10
-      // The names of exports are not stemmed: "fencing" does not mean `fenced`.
+      // A word in camel case, typed exactly, can only mean the export, the option or the property.
+      if (title === query.trim() && /[a-z][A-Z]/.test(title)) return 10 + weightOf(result)
+      if (kind === "detail" || kind === "property") return 0
       const isNamed = kind === "api"
-        ? !isAdvanced && wordsOf(title).join(" ").toLowerCase() === wordsOf(query).join(" ").toLowerCase()
-        : kind !== "detail" && [title, ...keywords].some((name) => wanted.has(normal(name)))
+        ? !isAdvanced && namesExport(query, title)
+        : [title, ...keywords].some((name) => wanted.has(normal(name)))
       // Of `model` and `Model`, the spelling that was typed comes first.
       return isNamed ? weightOf(result) + (title === query.trim() && kind === "api" ? 0.75 : 0) : 0
     }
     const found = matches.map(({ id }) => index.getStoredFields(id) as SearchResult)
       .toSorted((one, other) => rank(other) - rank(one))
-    // An option that several interfaces inherit is listed once.
-    return [...Map.groupBy(found, ({ excerpt, title }) => `${title} ${excerpt}`).values()].map(([first]) => first)
-      .slice(0, MAX_RESULTS)
+    // An option that several interfaces inherit is listed once, but a property once for each protocol.
+    const keyOf = ({ context, excerpt, kind, title }: SearchResult): string =>
+      `${title} ${kind === "property" ? context : excerpt}`
+    return [...Map.groupBy(found, keyOf).values()].map(([first]) => first).slice(0, MAX_RESULTS)
   }
 }

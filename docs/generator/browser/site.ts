@@ -27,7 +27,7 @@ const element = (tag: string, properties: object, ...children: ReadonlyArray<unk
 }
 
 const input = document.getElementById("search")
-const results = document.getElementById("results")
+const results = document.getElementById("search-results")
 let search: Promise<(query: string) => ReadonlyArray<SearchResult>> | undefined
 let selected = 0
 
@@ -46,7 +46,8 @@ const setOpen = (isOpen: boolean): void => {
 
 const showResults = async (): Promise<void> => {
   search ??= load("search-index.js").then(() => searcher(scope.searchIndex))
-  const found = await search.then((find) => find(input.value), () => undefined)
+  // After a failure, the next search loads the index again.
+  const found = await search.then((find) => find(input.value), () => search = undefined)
   const options = (found ?? []).map(({ context, excerpt, title, url }, index) =>
     element(
       "a",
@@ -71,8 +72,8 @@ input.addEventListener("keydown", async (event: any) => {
     select(selected + (event.key === "ArrowDown" ? 1 : -1))
   }
   if (event.key !== "Enter") return
-  // The index may still be loading.
-  if (results.hidden) await showResults()
+  // The index may still be loading, or have failed to.
+  if (results.hidden || search === undefined) await showResults()
   results.querySelectorAll("a")[selected]?.click()
 })
 input.addEventListener("blur", () => setOpen(false))
@@ -91,10 +92,8 @@ addEventListener("keydown", (event: any) => {
 
 const menu = document.getElementById("menu")
 menu?.addEventListener("click", () => menu.ariaExpanded = String(sidebar.classList.toggle("open")))
-sidebar?.addEventListener(
-  "click",
-  (event: any) => event.target.matches("a") && sidebar.matches(".open") && menu.click(),
-)
+// The open menu hides the content, to which a link of the menu or a search result may lead.
+addEventListener("click", (event: any) => event.target.closest("a") && sidebar?.matches(".open") && menu.click())
 const current = sidebar?.querySelector("[aria-current]")
 if (current && current.offsetTop > sidebar.clientHeight - 100) {
   sidebar.scrollTop = current.offsetTop - sidebar.clientHeight / 2

@@ -153,31 +153,37 @@ const marksIn = (diagram: SpaceTime, labels: ReadonlyArray<Label>, row: number):
   ].join("")
 }
 
-/** In em: the width of a character, and of all lanes on a narrow screen. */
-const [CHARACTER, NARROW] = [0.6, 12]
+/** In em: the width of all lanes on a phone, the least width of one, and the space around a name. */
+const [NARROW_RAIL, NARROW_LANE, NAME_MARGIN] = [12, 2.5, 0.2]
 
-/** The lane names, staggered over enough lines to avoid overlaps on a narrow screen. */
-const namesOf = (diagram: SpaceTime): { readonly height: number; readonly marks: string } => {
-  const { lanes } = diagram
-  const gap = Math.max(2.5, NARROW / Math.max(1, lanes.length))
-  const fits = (lines: number): boolean =>
-    lanes.slice(lines).every((name, lane) => (name.length + lanes[lane].length) / 2 * CHARACTER < gap * lines)
-  const lines = [1, 2, 3].find(fits)
-  const maxLength = lines === undefined ? Math.floor(gap * 3 / CHARACTER) : 18
-  const levels = lines ?? 3
-  return {
-    height: levels * 1.2 + 0.6,
-    marks: lanes.map((name, lane) => {
-      const shown = truncate(name, maxLength)
-      // Left-align the first name if centring it would overflow the picture.
-      const place = lane === 0 && shown.length * CHARACTER > gap
-        ? `x="6" class="first"`
-        : `x="${short(across(diagram, lane))}%"`
-      return `<text ${place} y="${short(lane % levels * 1.2 + 1.2)}em">${escaped(shown)}<title>${
-        escaped(name)
-      }</title></text>`
-    }).join(""),
-  }
+const MAX_NAME_LENGTH = 30
+
+/** The width of a name in em, estimated for the widest of the common system fonts. */
+const widthOf = (name: string): number =>
+  [...name].reduce(
+    (width, letter) => width + (/[fijlrt. -]/.test(letter) ? 0.45 : /[mwMW]/.test(letter) ? 1.05 : 0.7),
+    0,
+  )
+
+/**
+ * The lane names, each on the first line on which it overlaps no other.
+ *
+ * @param rail - the least width of all lanes together, in em.
+ */
+const namesOf = (diagram: SpaceTime, rail: number): { readonly height: number; readonly marks: string } => {
+  /** For each line, the right edge of its last name. */
+  const edges: Array<number> = []
+  const marks = diagram.lanes.map((name, lane) => {
+    const shown = truncate(name, MAX_NAME_LENGTH)
+    const [centre, half] = [across(diagram, lane) / 100 * rail, widthOf(shown) / 2 + NAME_MARGIN]
+    // A name that would overflow the picture on the left moves to the right.
+    const shift = Math.max(0, half - centre)
+    const level = [...edges, 0].findIndex((edge) => edge <= Math.max(0, centre - half))
+    edges[level] = centre + shift + half
+    const place = `x="${short(across(diagram, lane))}%"${shift === 0 ? "" : ` dx="${short(shift)}em"`}`
+    return `<text ${place} y="${short(level * 1.2 + 1.2)}em">${escaped(shown)}<title>${escaped(name)}</title></text>`
+  })
+  return { height: Math.max(1, edges.length) * 1.2 + 0.6, marks: marks.join("") }
 }
 
 /** The arrowhead markers, which a page with diagrams includes once. */
@@ -187,7 +193,6 @@ export const ARROWS =
 /** Gold is the current step; teal is done; red is undone, lost, or a fault. Each has a pattern too. */
 const MARKS = `
 .trace svg text { fill: var(--ink); font-size: .75rem; font-weight: 600; text-anchor: middle }
-.trace svg .first { text-anchor: start }
 .trace svg .what { font-weight: 400; paint-order: stroke; stroke: var(--stone); stroke-width: 4px; stroke-linejoin: round }
 .trace svg line { stroke: var(--lane); stroke-width: 2 }
 .trace svg .down { stroke-dasharray: 1 6 }
@@ -303,7 +308,8 @@ export const traceMarkup = (diagram: SpaceTime): string => {
   const { lanes, loop = Infinity, rows } = diagram
   const drawn = (marks: string, style = ""): string =>
     lanes.length === 0 ? "" : `<svg aria-hidden="true"${style}>${marks}</svg>`
-  const [names, labels] = [namesOf(diagram), labelsOf(diagram)]
+  const names = namesOf(diagram, Math.max(NARROW_RAIL, lanes.length * NARROW_LANE))
+  const labels = labelsOf(diagram)
   return [
     `<div class="trace" style="--lanes:${lanes.length}">${
       drawn(names.marks, ` style="height:${short(names.height * 0.75)}rem"`)
@@ -369,7 +375,7 @@ export const traceSvg = (diagram: SpaceTime): string => {
   const says = rows.map((row) => truncate(row.says, MAX_SENTENCE_LENGTH))
   const rail = lanes.length * LANE
   const width = Math.ceil(rail + 24 + maximum(says.map((words) => words.length)) * CHARACTER_WIDTH)
-  const [names, labels] = [namesOf(diagram), labelsOf(diagram)]
+  const [names, labels] = [namesOf(diagram, rail / 12), labelsOf(diagram)]
   const top = Math.ceil(names.height * 12)
   const height = top + rows.length * ROW + 8
   return [
