@@ -29,7 +29,7 @@ const suiteOptions = (subjects: ReadonlyArray<Subject>): string =>
   ).join("")
 
 const setup = (subjects: ReadonlyArray<Subject>): string =>
-  `<form id="chosen">
+  `<form id="setup">
   <select id="suite" aria-label="Protocol">${suiteOptions(subjects)}</select>
   <select id="configuration" aria-label="Configuration"></select>
   <span id="constants"></span>

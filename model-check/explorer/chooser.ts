@@ -49,11 +49,14 @@ const connectWorker = (text: string) => {
 
 /** Parses the URL's query, such as `?commit/two-phase-commit/blocked-2&participants=3`. */
 const choiceInUrl = (): ModelChoice => {
-  const [name = "", ...set] = location.search.slice(1).split("&").map((part: string) => decodeURIComponent(part)) as [
-    string,
-    ...Array<string>,
-  ]
-  return { name, set: Object.fromEntries(set.map((pair) => [pair.split("=")[0], pair.slice(pair.indexOf("=") + 1)])) }
+  // Programs that rewrite a link append `=` to each parameter that lacks one.
+  const parameters: ReadonlyArray<string> = location.search.slice(1).split("&")
+    .map((parameter: string) => decodeURIComponent(parameter.replace(/=$/, "")))
+  const pairs = parameters.filter((parameter) => parameter.includes("="))
+  return {
+    name: parameters.find((parameter) => !pairs.includes(parameter)) ?? "",
+    set: Object.fromEntries(pairs.map((pair) => [pair.split("=")[0], pair.slice(pair.indexOf("=") + 1)])),
+  }
 }
 
 /** The URL of a configuration, with constants such as `participants=3`, and a path. */
@@ -85,13 +88,13 @@ const showChoice = ({ configuration, configurations, constants, suite }: Chosen)
 }
 
 /** Navigates when the form changes. If only constants change, the path is passed on and replayed as far as possible. */
-const listenToForm = ({ configuration, constants, suite }: Chosen, { set }: ModelChoice): void => {
+const listenToForm = ({ configuration, constants, set, suite }: Chosen): void => {
   part("suite").addEventListener("change", () => location.href = urlOf(part("suite").value))
   part("configuration").addEventListener(
     "change",
     () => location.href = urlOf(`${suite}/${part("configuration").value}`),
   )
-  part("chosen").addEventListener("submit", (event: any) => {
+  part("setup").addEventListener("submit", (event: any) => {
     event.preventDefault()
     const isSet = ({ name, value }: Element): boolean =>
       name in set || value !== constants.find((constant) => constant.name === name)?.value
@@ -122,17 +125,22 @@ export const chooseAndExplore = async (): Promise<void> => {
   const hasPath = location.hash !== ""
   const name = choice.name || (hasPath ? FORMERLY_FIRST : FIRST)
   const chosen = await choose([{ ...choice, name, hasPath }, { name, set: {}, hasPath }, { name: FIRST, set: {} }])
-  // The URL is about to get a path, which means something only together with its configuration.
-  if (name === chosen.suite) {
-    const set = Object.entries(choice.set).map((pair) => pair.join("="))
-    history.replaceState(null, "", urlOf(`${name}/${chosen.configuration}`, set, location.hash))
+  const ignored = Object.keys(choice.set).filter((name) => !(name in chosen.set))
+  if (ignored.length > 0 && part("verdict").textContent === "") {
+    showStatus(`Ignored in the link, since this protocol has no such constant: ${ignored.join(", ")}`)
   }
+  // The URL is the link that the reader shares, so it names exactly the model that is shown.
+  const set = Object.entries(chosen.set).map((pair) => pair.join("="))
+  history.replaceState(null, "", urlOf(`${chosen.suite}/${chosen.configuration}`, set, location.hash))
   showChoice(chosen)
-  listenToForm(chosen, choice)
+  listenToForm(chosen)
   part("check").addEventListener("click", () => {
-    showStatus("Checking …")
+    showStatus("Checking … Any other action cancels the check.")
     void send({ check: true }, (progress) => showStatus(`Checking: ${progress} …`))
       .then(showStatus, ({ message }: Error) => showStatus(message))
   })
-  explore((request: object) => send({ request }), chosen.begins)
+  explore((request: object) => send({ request }), chosen.begins, {
+    hint: "This link opens the same configuration, constants and path.",
+    text: (fragment) => new URL(fragment, location.href).href,
+  })
 }

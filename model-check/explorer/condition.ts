@@ -8,8 +8,11 @@ import type { AnyModel } from "../../src/model/model.ts"
 import type { PlainState } from "../../src/model/trace.ts"
 import { typoCandidates } from "../../src/model/validation/nearest.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
+import type { Narration } from "../report/diagram/space-time.ts"
 import { showValue } from "../report/text/value.ts"
 import type { Expressions } from "../suite-definition/expressions.ts"
+import { FieldPaths, READ, STATE } from "./field-paths.ts"
+import { shownProcesses } from "./shown-processes.ts"
 
 /** The text is not a valid condition. The message is shown to the user. */
 class InvalidCondition extends Error {}
@@ -18,11 +21,20 @@ class InvalidCondition extends Error {}
 const NAMES = /[\p{L}_$][\p{L}\p{N}_$]*/gu
 
 /** The names in scope for a condition: suite expressions, variables, and the local states of processes. */
-const namesInScope = (model: AnyModel, show: Expressions): Expressions => ({
+const namesInScope = (model: AnyModel, show: Expressions, parties: ReadonlyArray<string>): Expressions => ({
+  // A party of a model without processes has only the fields of its row.
+  ...Object.fromEntries(parties.map((name) => [name, () => undefined])),
   ...Object.fromEntries((model.processes ?? []).map((name) => [name, (s: AnyState) => s["state"][name]])),
   ...Object.fromEntries(Object.keys(model.variables).map((name) => [name, (s: AnyState) => s[name]])),
   ...show,
 })
+
+/** Suggests what an unknown name may have meant. */
+const alternatives = (unknown: string, known: ReadonlyArray<string>): string => {
+  const [suggestion] = typoCandidates(unknown, known)
+  if (suggestion !== undefined) return `; did you mean ${suggestion}?`
+  return known.length === 0 ? "" : `; expected one of: ${known.join(", ")}`
+}
 
 const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error)
 
@@ -35,29 +47,63 @@ const isParameterName = (name: string): boolean => {
   }
 }
 
+/** A compiled condition. */
+export interface Condition {
+  readonly holds: (s: AnyState) => boolean
+  /**
+   * Names a field that none of the states so far has had. A field may exist only in some states, so only the end of the
+   * search tells a misspelt one.
+   */
+  readonly unknownField: () => string | undefined
+  /** A sentence for each text that a field was compared with, and has never had: it may be misspelt too. */
+  readonly unmatched: () => ReadonlyArray<string>
+}
+
 /**
  * Compiles an expression such as `lease === "nobody" && working.w1` to a state predicate. `s` is the whole state.
  *
+ * @param narration - has the fields of the summary, which the expression may name.
  * @param here - a state on which to test the expression.
  * @throws {@link InvalidCondition} if the text is not an expression, or does not evaluate to a boolean in that state.
  */
 export const condition = (
   model: AnyModel,
   show: Expressions,
+  narration: Narration,
   text: string,
   here: PlainState,
-): (s: AnyState) => boolean => {
-  const names = namesInScope(model, show)
+): Condition => {
+  const processes = shownProcesses(model, narration, here)
+  const names = namesInScope(model, show, [...processes.keys()])
+  const isUnshadowed = ([name]: readonly [string, unknown]): boolean => !(name in model.variables || name in show)
+  const paths = new FieldPaths(text, new Map([...processes].filter(isUnshadowed)))
   const words = new Set(text.match(NAMES))
   const used = Object.entries(names).filter(([name]) => words.has(name) && isParameterName(name))
   const compiled = ((): Function => {
     try {
-      return new Function(...used.map(([name]) => name), "s", `"use strict"; return (${text}\n)`)
+      return new Function(
+        ...used.map(([name]) => name),
+        "s",
+        STATE,
+        READ,
+        `"use strict"; return (${paths.rewritten}\n)`,
+      )
     } catch (error) {
       throw new InvalidCondition(`not a JavaScript expression: ${messageOf(error)}`)
     }
   })()
-  const of = (s: AnyState): unknown => compiled(...used.map(([, read]) => read(s)), s)
+  const readPath = paths.read.bind(paths)
+  const of = (s: AnyState): unknown => compiled(...used.map(([, read]) => read(s)), s, s, readPath)
+  const unknownField = (): string | undefined => {
+    const { missing } = paths
+    if (missing === undefined) return undefined
+    const { name, others, parent } = missing
+    return `no searched state has the field ${parent}.${name}${alternatives(name, others)}`
+  }
+  const unmatched = (): ReadonlyArray<string> =>
+    paths.unmatched.map(({ name, seen, wanted }) =>
+      `${name} is never ${wanted}; its values include ${seen.join(", ")}.`
+    )
   let tried: unknown
   try {
     tried = evaluator(model)(here, text, (s) => {
@@ -66,16 +112,15 @@ export const condition = (
     })
   } catch (error) {
     const [, unknown] = /(\S+) is not defined/.exec(messageOf(error)) ?? []
-    if (unknown === undefined) throw new InvalidCondition(messageOf(error))
-    const [suggestion] = typoCandidates(unknown, Object.keys(names))
     throw new InvalidCondition(
-      `unknown name ${unknown}; ${
-        suggestion === undefined ? `expected one of: ${Object.keys(names).join(", ")}` : `did you mean ${suggestion}?`
-      }`,
+      unknown === undefined
+        ? unknownField() ?? messageOf(error)
+        : `unknown name ${unknown}${alternatives(unknown, Object.keys(names))}`,
     )
   }
-  if (typeof tried === "boolean") return of as (s: AnyState) => boolean
+  if (typeof tried === "boolean") return { holds: (s) => Boolean(of(s)), unknownField, unmatched }
   throw new InvalidCondition(
-    `the expression evaluates to ${String(tried)}, not to a boolean; compare it, as in ${text.trim()} === …`,
+    unknownField() ??
+      `the expression evaluates to ${String(tried)}, not to a boolean; compare it, as in ${text.trim()} === …`,
   )
 }

@@ -32,6 +32,8 @@ export interface WorkerResponse {
   readonly error?: string
 }
 
+const CANCELLED = "The search was cancelled by a later action."
+
 /**
  * Makes the function with which a worker responds to its requests. A new request cancels the previous one.
  *
@@ -44,7 +46,8 @@ export const responder = (post: (response: WorkerResponse) => void, describe: (e
     latest = new AbortController()
     const { signal } = latest
     const response = Effect.matchCause(Effect.suspend(() => handle(signal)), {
-      onSuccess: (answer): WorkerResponse => ({ number, answer }),
+      // The partial result of a cancelled search would read as a verdict.
+      onSuccess: (answer): WorkerResponse => signal.aborted ? { number, error: CANCELLED } : { number, answer },
       onFailure: (cause): WorkerResponse => ({ number, error: describe(Cause.squash(cause)) }),
     })
     void Effect.runPromise(response).then(post)
@@ -67,5 +70,5 @@ export const handleRequest = (
   Effect.flatMap(
     decode(request),
     ({ wanted, way }): Effect.Effect<Scene | PathSearchResult> =>
-      wanted === undefined ? Effect.sync(() => explorer.sceneAt(way)) : explorer.find(way, wanted, signal),
+      wanted === undefined ? Effect.sync(() => explorer.sceneAt(way)) : explorer.find(way, wanted, { signal }),
   )

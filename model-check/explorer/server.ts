@@ -25,17 +25,36 @@ export interface BrowserModules {
   readonly files: ReadonlyMap<string, string>
 }
 
-/** The client script that connects the page to this server. */
-const clientScript = ({ main }: BrowserModules, begins: StartingPoint): string => `
+/** The interval at which a page asks whether a watched model has changed. */
+const POLL_MILLISECONDS = 400
+
+/**
+ * The client script that connects the page to this server.
+ *
+ * A browser opens only six connections to a server, for all its tabs together. So no request stays open: a new one aborts
+ * the last, and the page polls for changes.
+ *
+ * @param version - the number of changes so far, or `undefined` if the model is not watched.
+ */
+const clientScript = ({ main }: BrowserModules, begins: StartingPoint, version: number | undefined): string => `
 import { explore } from "./${main}"
+let latest
 const send = async (request) => {
-  const response = await fetch("ask", { method: "POST", body: JSON.stringify(request) })
+  latest?.abort()
+  latest = new AbortController()
+  const response = await fetch("ask", { method: "POST", body: JSON.stringify(request), signal: latest.signal })
     .catch(() => { throw new Error("touchstone explore is no longer running; start it again.") })
   const answer = await response.json()
   if (!response.ok) throw new Error(answer.error)
   return answer
 }
-new EventSource("changes").addEventListener("message", explore(send, ${JSON.stringify(begins)}))`
+const reload = explore(send, ${JSON.stringify(begins)})
+for (let shown = ${version}; shown !== undefined;) {
+  await new Promise((resolve) => setTimeout(resolve, ${POLL_MILLISECONDS}))
+  const version = await fetch("version").then((response) => response.json()).catch(() => undefined)
+  if (version !== shown) reload()
+  shown = version
+}`
 
 /** A running server. */
 export interface RunningServer {
@@ -56,6 +75,7 @@ export interface RunningServer {
  * @param browser - the page's modules.
  * @param begins - the page's starting point.
  * @param answer - handles each request from the page. Its errors are shown on the page.
+ * @param isWatched - whether the model may change.
  * @returns the server. Rejects if the port cannot be used.
  */
 export const serve = async (
@@ -64,13 +84,12 @@ export const serve = async (
   browser: BrowserModules,
   begins: StartingPoint,
   answer: (request: unknown) => Promise<unknown>,
+  isWatched = false,
 ): Promise<RunningServer> => {
   const [secret, ticket] = [randomBytes(24).toString("base64url"), randomBytes(24).toString("base64url")]
   let isOpened = false
-  const script = clientScript(browser, begins)
+  let version = 0
   const modules = new Map(Array.from(browser.files, ([file, text]) => [`/${secret}/${file}`, text]))
-  /** The pages that wait for a change. */
-  const waiting = new Set<ServerResponse>()
   const writeHead = (response: ServerResponse, status: number, type: string, policy = "default-src 'none'") =>
     response.writeHead(status, {
       "content-type": `${type}; charset=utf-8`,
@@ -88,15 +107,15 @@ export const serve = async (
       const nonce = randomBytes(16).toString("base64url")
       const policy =
         `default-src 'none'; connect-src 'self'; script-src 'self' 'nonce-${nonce}'; style-src 'nonce-${nonce}'; style-src-attr 'unsafe-inline'`
+      const script = clientScript(browser, begins, isWatched ? version : undefined)
       writeHead(response, 200, "text/html", policy).end(explorerPage({ title, script, nonce }))
     } else if (method === "GET" && modules.has(url)) {
       writeHead(response, 200, "text/javascript").end(modules.get(url))
     } else if (method === "GET" && url === `/${ticket}` && !isOpened) {
       isOpened = true
       response.writeHead(302, { location: `/${secret}/`, "cache-control": "no-store" }).end()
-    } else if (method === "GET" && url === `/${secret}/changes`) {
-      waiting.add(writeHead(response, 200, "text/event-stream").on("close", () => waiting.delete(response)))
-      response.flushHeaders()
+    } else if (method === "GET" && url === `/${secret}/version`) {
+      writeHead(response, 200, "application/json").end(String(version))
     } else if (method === "POST" && url === `/${secret}/ask`) {
       const [status, body] = await text(request).then(async (json) => [200, await answer(JSON.parse(json))])
         .catch((error: unknown) => [500, { error: error instanceof Error ? error.message : String(error) }])
@@ -114,7 +133,7 @@ export const serve = async (
     address: `${origin}/${secret}/`,
     ticket: `${origin}/${ticket}`,
     notifyChange: () => {
-      for (const response of waiting) response.write("data: changed\n\n")
+      version++
     },
     close: () => {
       server.closeAllConnections()

@@ -74,6 +74,8 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> 
       const { exceptionDetails, result } = await send("Runtime.evaluate", {
         expression,
         awaitPromise: true,
+        // Otherwise the page could open no window.
+        userGesture: true,
         returnByValue: true,
       })
       if (exceptionDetails !== undefined) {

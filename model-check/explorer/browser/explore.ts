@@ -17,9 +17,26 @@ import { showProperties } from "./properties-panel.ts"
 import { onSearch, showExample } from "./search-form.ts"
 import { showState } from "./state-panel.ts"
 import { showSteps } from "./steps-panel.ts"
-import { showTrace } from "./trace-panel.ts"
+import { keepLatestStepInView, showTrace } from "./trace-panel.ts"
 
-const showScene = (scene: Scene, navigator: PathNavigator): void => {
+/** The way in which the user passes a path on. */
+interface Sharing {
+  readonly hint: string
+  readonly text: (fragment: string) => string
+}
+
+/** A local server's URL contains a secret that allows running code, so it is not shared. Step names contain no `'`. */
+const AS_OPTION: Sharing = {
+  hint: "Run touchstone explore on the same model, with the same --set options and this one.",
+  text: (fragment) => `--path '${fragment}'`,
+}
+
+/** The first click of a double click replaces the panels, so the second would hit a step that the user never saw. */
+const ignoreRepeatedClick = (event: any): void => {
+  if (event.detail > 1) event.stopPropagation()
+}
+
+const showScene = (scene: Scene, navigator: PathNavigator, sharing: Sharing): void => {
   const { model, reached, steps, story, test } = scene
   document.title = `${model} · step ${steps}`
   part("model").textContent = story?.title ?? model
@@ -31,8 +48,8 @@ const showScene = (scene: Scene, navigator: PathNavigator): void => {
   showExample(scene)
   showNeighbourhood(scene, (steps) => navigator.take(steps))
   part("test").textContent = test
-  // Do not share the URL: a local server's contains a secret that allows running code. Step names contain no `'`.
-  part("share").textContent = `--path '${fragmentOf(reached)}'`
+  part("share-hint").textContent = sharing.hint
+  part("share").textContent = sharing.text(fragmentOf(reached))
   part("back").disabled = reached.length === 0
   part("forward").disabled = navigator.undone.length === 0
 }
@@ -43,10 +60,10 @@ const showScene = (scene: Scene, navigator: PathNavigator): void => {
  * @param send - sends a request to the model's host.
  * @returns a function that refreshes the page after the model has changed.
  */
-export const explore = (send: SendRequest, start: StartingPoint): () => void => {
+export const explore = (send: SendRequest, start: StartingPoint, sharing: Sharing = AS_OPTION): () => void => {
   const navigator: PathNavigator = new PathNavigator(send, {
     onScene: (scene) => {
-      showScene(scene, navigator)
+      showScene(scene, navigator, sharing)
       autoplay.continueFrom(scene)
     },
     onUserAction: () => autoplay.pause(),
@@ -55,8 +72,10 @@ export const explore = (send: SendRequest, start: StartingPoint): () => void => 
   part("back").addEventListener("click", () => navigator.seek(navigator.path.length - 1))
   part("forward").addEventListener("click", () => navigator.seek(navigator.path.length + 1))
   part("play").addEventListener("click", () => autoplay.toggle())
+  part("panels").addEventListener("click", ignoreRepeatedClick, { capture: true })
   onSearch((expression) => navigator.find({ expression }))
   listenToKeyboard(navigator)
+  keepLatestStepInView()
   addEventListener("popstate", () => navigator.reload())
   navigator.open(start)
   return () => navigator.reload()

@@ -22,7 +22,7 @@ export const listenToKeyboard = (navigator: PathNavigator): void => {
     ArrowDown: () => moveFocus(1),
     ArrowUp: () => moveFocus(-1),
     Home: () => navigator.seek(0),
-    "/": () => part("wanted").focus(),
+    "/": () => part("condition").focus(),
   }
   document.addEventListener("keydown", (event: any) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select")) return

@@ -73,7 +73,7 @@ const picture = (
 /** Shows the graph. A click on a state calls `take` with the steps that lead there. */
 export const showNeighbourhood = ({ near, next }: Scene, take: (steps: ExplorerPath) => void): void => {
   const says = new Map(next.map(({ name, says, sentence }) => [name, sentence ?? says]))
-  part("near").replaceChildren(
+  part("neighbourhood").replaceChildren(
     ...(near.states.length < 2 ? [] : [
       element("h2", {}, "States within two steps"),
       picture(near, (name) => says.get(name) ?? name, take),

@@ -7,16 +7,11 @@ import type { Scene } from "../explorer.ts"
 import { element, part } from "./dom.ts"
 
 /** A notice above the panels, its CSS class, and a line of detail. */
-type Notice = readonly [text: string, look?: string, detail?: string | undefined]
+export type Notice = readonly [text: string, look?: string, detail?: string | undefined]
 
-/**
- * The notices of a scene.
- *
- * @param forever - describes the cycle, if the path is a lasso.
- */
+/** The notices of a scene. */
 export const noticesOf = (
-  { again, claims, corrections = [], isOutside, lost, release }: Scene,
-  forever?: string,
+  { again, claims, corrections = [], isOutside, lost, release, violations }: Scene,
 ): ReadonlyArray<Notice> => {
   const notices: Array<Notice> = []
   if (lost !== undefined) {
@@ -29,9 +24,11 @@ export const noticesOf = (
     notices.push([`This path needs the settings of Touchstone ${release}, so it is shown with them.`])
   }
   for (const { meaning, name, reason, verdict } of claims) {
-    if (verdict === "false") notices.push([`Violated: ${name}${meaning ? ` (${meaning})` : ""}`, "bad", reason])
+    const violated = `${name}${meaning ? ` (${meaning})` : ""}`
+    const earlier = violations.find(({ property }) => property === name)
+    if (verdict === "false") notices.push([`Violated: ${violated}`, "bad", reason])
+    else if (earlier !== undefined) notices.push([`Violated at step ${earlier.step}: ${violated}`, "bad"])
   }
-  if (forever !== undefined) notices.push([`${forever[0]?.toUpperCase()}${forever.slice(1)}.`, "bad"])
   if (again !== undefined) {
     notices.push([`The path has returned to the ${again === 0 ? "initial state" : `state after step ${again}`}.`])
   }
@@ -43,7 +40,7 @@ export const noticesOf = (
 
 /** Replaces the notices on the page. */
 export const showNotices = (...notices: ReadonlyArray<Notice>): void =>
-  part("news").replaceChildren(
+  part("notices").replaceChildren(
     ...notices.map(([text, look = "", detail]) =>
       element("p", { class: look }, text, ...(detail === undefined ? [] : [element("small", {}, detail)]))
     ),

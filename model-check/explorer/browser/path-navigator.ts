@@ -8,7 +8,7 @@ import type { ExplorerPath } from "../../report/trace/explorer-path.ts"
 import type { Scene, SearchGoal, StartingPoint } from "../explorer.ts"
 import type { SendRequest } from "../request.ts"
 import { history, location } from "./dom.ts"
-import { noticesOf, showNotices } from "./notices.ts"
+import { type Notice, noticesOf, showNotices } from "./notices.ts"
 
 /** Milliseconds without a response before a notice is shown. */
 const SLOW_RESPONSE_MILLISECONDS = 5_000
@@ -17,7 +17,11 @@ const SLOW_RESPONSE = "The model has not responded yet. It may be large, or one 
 /** The URL fragment of a path. */
 export const fragmentOf = (path: ExplorerPath): string => `#/${path.join("/")}`
 
-const pathInUrl = (): ExplorerPath => location.hash.slice(1).split("/").filter((name: string) => name !== "")
+/** A parameter that another program has appended to a link. Step names escape these characters. */
+const APPENDED = /[?&]\w+=[^/]*$/
+
+const pathInUrl = (): ExplorerPath =>
+  location.hash.slice(1).replace(APPENDED, "").split("/").filter((name: string) => name !== "")
 
 /** The events of a {@link PathNavigator}. */
 interface Listeners {
@@ -34,6 +38,8 @@ export class PathNavigator {
   readonly #send: SendRequest
   readonly #listeners: Listeners
   #latestRequest = 0
+  /** The notices of the scene that is shown. They stay while messages come and go. */
+  #notices: ReadonlyArray<Notice> = []
 
   constructor(send: SendRequest, listeners: Listeners) {
     this.#send = send
@@ -41,10 +47,10 @@ export class PathNavigator {
   }
 
   /** Shows the path in the URL, or else the starting point. */
-  open({ ahead = [], forever, way }: StartingPoint): void {
+  open({ ahead = [], remark, way }: StartingPoint): void {
     const hasPath = location.hash !== ""
     if (!hasPath) history.replaceState(null, "", fragmentOf(way))
-    void this.#load(pathInUrl(), hasPath ? [] : ahead, hasPath ? undefined : forever)
+    void this.#load(pathInUrl(), hasPath ? [] : ahead, hasPath ? undefined : remark)
   }
 
   /** Shows the path in the URL again, after the URL or the model has changed. */
@@ -75,30 +81,39 @@ export class PathNavigator {
   /** Moves to the nearest state that meets a goal. */
   find(goal: SearchGoal): void {
     this.#listeners.onUserAction()
-    showNotices(["Searching for up to 20 seconds. Any other action cancels the search."])
+    this.#tell(["Searching for up to 20 seconds. Any other action cancels the search."])
     void this.#handleLatest(this.#send({ way: this.path, wanted: goal }), (found) => {
-      if ("none" in found) showNotices([found.none])
-      else if (found.forever === undefined && fragmentOf(found.way) === fragmentOf(this.path)) {
-        showNotices(["The current state already matches."])
-      } else this.#go(found.way, [], found.forever)
+      if ("none" in found) this.#tell([found.none])
+      else if (fragmentOf(found.way) !== fragmentOf(this.path)) this.#go(found.way, [], found.remark)
+      else this.#tell([found.remark ?? "The current state already matches."])
     })
   }
 
-  #go(path: ExplorerPath, undone: ExplorerPath, forever?: string): void {
-    this.#listeners.onUserAction()
-    history.pushState(null, "", fragmentOf(path))
-    void this.#load(path, undone, forever)
+  /** Shows messages below the notices of the scene. */
+  #tell(...messages: ReadonlyArray<Notice>): void {
+    showNotices(...this.#notices, ...messages)
   }
 
-  async #load(path: ExplorerPath, undone: ExplorerPath, forever?: string): Promise<void> {
-    const slowTimer = setTimeout(() => showNotices([SLOW_RESPONSE, "bad"]), SLOW_RESPONSE_MILLISECONDS)
-    await this.#handleLatest(this.#send({ way: path }), (scene) => {
+  #go(path: ExplorerPath, undone: ExplorerPath, remark?: string): void {
+    this.#listeners.onUserAction()
+    history.pushState(null, "", fragmentOf(path))
+    void this.#load(path, undone, remark)
+  }
+
+  async #load(path: ExplorerPath, undone: ExplorerPath, remark?: string): Promise<void> {
+    const handled = this.#handleLatest(this.#send({ way: path }), (scene) => {
       this.path = scene.reached
       // Steps that could not be replayed stay redoable, since the model may change again.
       this.undone = [...scene.lost?.steps ?? [], ...undone]
-      showNotices(...noticesOf(scene, forever))
+      this.#notices = [...noticesOf(scene), ...remark === undefined ? [] : [[remark, "bad"] as const]]
+      this.#tell()
       this.#listeners.onScene(scene)
     })
+    const request = this.#latestRequest
+    const slowTimer = setTimeout(() => {
+      if (request === this.#latestRequest) this.#tell([SLOW_RESPONSE, "bad"])
+    }, SLOW_RESPONSE_MILLISECONDS)
+    await handled
     clearTimeout(slowTimer)
   }
 
@@ -109,7 +124,7 @@ export class PathNavigator {
       const response = await pending
       if (request === this.#latestRequest) use(response)
     } catch (error) {
-      if (request === this.#latestRequest) showNotices([error instanceof Error ? error.message : String(error), "bad"])
+      if (request === this.#latestRequest) this.#tell([error instanceof Error ? error.message : String(error), "bad"])
     }
   }
 }

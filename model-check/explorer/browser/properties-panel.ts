@@ -23,5 +23,5 @@ export const showProperties = ({ claims }: Scene, find: (property: string) => vo
       ]),
     )
   }
-  part("claims").replaceChildren(...claims.map(row))
+  part("properties").replaceChildren(...claims.map(row))
 }

@@ -21,13 +21,13 @@ const example = (state: ReadonlyArray<string>): string => {
 
 /** Shows an example in the empty field. */
 export const showExample = ({ state }: Scene): void => {
-  part("wanted").placeholder = example(state)
+  part("condition").placeholder = example(state)
 }
 
 /** Calls `find` with each submitted expression. An empty field submits the example. */
 export const onSearch = (find: (expression: string) => void): void =>
   part("find").addEventListener("submit", (event: any) => {
     event.preventDefault()
-    const expression = part("wanted").value || part("wanted").placeholder
+    const expression = part("condition").value || part("condition").placeholder
     if (expression !== "") find(expression)
   })

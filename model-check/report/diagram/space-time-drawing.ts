@@ -213,7 +213,10 @@ export const TRACE_STYLE = `${THEME}
 .trace { container-type: inline-size; isolation: isolate; background: var(--stone); border-radius: 6px; padding: .25rem 0 .5rem; overflow: hidden; --rail: max(min(8.5rem, 38cqi), calc(var(--lanes) * 1.9rem), min(44cqi, calc(var(--lanes) * 7rem))) }
 .trace[style="--lanes:0"] { --rail: .5rem }
 .trace svg { display: block; width: var(--rail); overflow: visible; pointer-events: none }
-.trace ol { list-style: none; margin: 0; padding: 0 }
+.trace ol { list-style: none; margin: 0; padding: 0; counter-reset: step }
+.trace li + li { counter-increment: step }
+.trace li + li .says::before { content: counter(step); margin-right: .5em; font-size: .85rem; color: var(--quiet) }
+.unnumbered .trace li .says::before { content: none }
 .trace li { position: relative; min-height: 2.75rem; box-sizing: border-box; padding: .2rem .75rem .2rem calc(var(--rail) + .25rem); display: flex; flex-direction: column; justify-content: center; font-size: .95rem; line-height: 1.25; overflow-wrap: anywhere }
 .trace li > svg { position: absolute; left: 0; top: 0; height: 100% }
 .trace li small { font-size: .85rem; color: var(--quiet); white-space: pre-wrap }
@@ -222,6 +225,8 @@ export const TRACE_STYLE = `${THEME}
 .trace .now::before { content: ""; position: absolute; inset: 0; z-index: -1; background: var(--now) }
 .trace .later > svg { opacity: .2 }
 .trace .again { box-shadow: inset -4px 0 var(--lane) }
+.trace .violates, .violation .trace li:last-child:not(.again) { box-shadow: inset 4px 0 var(--bad) }
+.player .trace li { scroll-margin-block: 4.5rem }
 @container (max-width: 30rem) { .trace svg .what { display: none } }
 .state table { border-collapse: collapse; width: 100%; font-size: .9rem; line-height: 1.35 }
 .state th, .state td { text-align: left; vertical-align: top; padding: .25rem .35rem .25rem 0; border-bottom: 1px solid var(--line) }
@@ -285,14 +290,18 @@ const play = (player) => {
     next.textContent = now < last ? "Next step" : again > 0 ? "Repeat the loop" : "Restart"
     steps.lastChild.textContent = now + " of " + last
   }
-  const onward = () => show(now < last ? now + 1 : again)
-  back.onclick = () => show(now - 1)
+  const move = (to) => {
+    show(to)
+    items[now].scrollIntoView({ block: "nearest" })
+  }
+  const onward = () => move(now < last ? now + 1 : again)
+  back.onclick = () => move(now - 1)
   next.onclick = onward
   player.addEventListener("keydown", (event) => {
     if (event.altKey || event.ctrlKey || event.metaKey) return
     const isStep = event.target.closest(".trace") !== null
-    const go = { ArrowRight: () => now < last || again > 0 ? onward() : undefined, ArrowLeft: () => show(now - 1),
-      ...isStep && { ArrowDown: () => now < last || again > 0 ? onward() : undefined, ArrowUp: () => show(now - 1), Home: () => show(0), End: () => show(last) } }[event.key]
+    const go = { ArrowRight: () => now < last || again > 0 ? onward() : undefined, ArrowLeft: () => move(now - 1),
+      ...isStep && { ArrowDown: () => now < last || again > 0 ? onward() : undefined, ArrowUp: () => move(now - 1), Home: () => move(0), End: () => move(last) } }[event.key]
     if (go === undefined) return
     event.preventDefault()
     go()

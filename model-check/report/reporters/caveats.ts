@@ -62,6 +62,9 @@ export const vacuousLines = (
       callback === undefined ? [] : [`${callback} never succeeds: ${reason}`]
     ),
   ].map(warning)
+  // A trace may show the delivery of a message whose handler has never taken a step.
+  const hasHandlers = vacuous.some(({ mayBe, name, needs }) => !mayBe && needs !== undefined && subjects?.has(name))
+  const never = hasHandlers ? "never happens, or is always ignored" : "never happens"
   const unexercised = actions.length + milestones.length
   if (countsUnexercised && unexercised > 0) {
     return [...ofProperties, `  not exercised in this configuration: ${counted(unexercised, "event")} (see --verbose)`]
@@ -69,7 +72,7 @@ export const vacuousLines = (
   return [
     ...ofProperties,
     ...(actions.length === 0 ? [] : [warning(`never enabled: ${actions.join(", ")}`)]),
-    ...(milestones.length === 0 ? [] : [warning(`never happens: ${grouped(milestones, subjects).join("; ")}`)]),
+    ...(milestones.length === 0 ? [] : [warning(`${never}: ${grouped(milestones, subjects).join("; ")}`)]),
   ]
 }
 

@@ -32,12 +32,12 @@ details { border-top: 1px solid var(--line); padding: 8px 0 } summary { cursor: 
 pre { font: 13px/1.5 ui-monospace, "DejaVu Sans Mono", Menlo, Consolas, monospace; white-space: pre-wrap; overflow-wrap: anywhere }
 .said { white-space: pre-wrap }`
 
-/** Renders a trace with its heading and explanation. */
-const drawnTrace = (heading: string, explanation: string, diagram: SpaceTime): string =>
+/** Renders a trace with its heading and explanation. The last step of a violation stays marked. */
+const drawnTrace = (heading: string, explanation: string, diagram: SpaceTime, isViolation = true): string =>
   [
     `<h3>${escaped(heading)}</h3>`,
     ...explanation === "" ? [] : [`<p class="said">${escaped(explanation)}</p>`],
-    playerMarkup(diagram),
+    `<div${isViolation ? " class=\"violation\"" : ""}>${playerMarkup(diagram)}</div>`,
   ].join("\n")
 
 /** A diagram with the lanes and sentences of its story. A page has room for the changes and the state as well. */
@@ -55,6 +55,7 @@ const traceOf = (property: TextProperty, { report }: TextOutcome): string => {
     `${verdict} ${name} (${kind}${of})`,
     [...meaningLines(property), ...aboveTrace(property), ...belowTrace(property, report, Infinity)].join("\n"),
     narrated(trace.diagram, trace.story),
+    verdict === "violated",
   )
 }
 
@@ -134,11 +135,20 @@ export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<
  * Renders an HTML page with the diagram of one trace and its explanation.
  *
  * @param end - a description of the violation in the last state.
+ * @param isNumbered - false if the rows are not the steps that the explanation counts.
  */
-export const tracePage = (title: string, explanation: string, diagram: SpaceTime, end: string): string =>
+export const tracePage = (
+  title: string,
+  explanation: string,
+  diagram: SpaceTime,
+  end: string,
+  isNumbered = true,
+): string =>
   [
     ...framed(legible(title, true), [
+      `<div class="violation${isNumbered ? "" : " unnumbered"}">`,
       playerMarkup(legibleData(diagram), legible(end, true)),
+      "</div>",
       `<pre>${escaped(legible(explanation))}</pre>`,
     ]),
   ].join("")

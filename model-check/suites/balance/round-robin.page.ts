@@ -58,6 +58,7 @@ export const roundRobinPage: ProtocolPage = {
     evenly:
       "in any series of consecutive requests, the counts of two servers that stay candidates differ by at most one",
   },
+  explorer: { configuration: "anything" },
   configurations: {
     sick: {
       story: {

@@ -116,6 +116,7 @@ export const pessimisticLockPage: ProtocolPage = {
     serverEnds: "in a terminal state, the server has no lease left",
     extensionsKeepTheOwner: "an extension never changes the owner of the lock",
   },
+  explorer: { configuration: "client-crashes-2", reaches: (s) => s.phase.c1 === "holding" },
   configurations: {
     "client-stops-2": {
       story: {

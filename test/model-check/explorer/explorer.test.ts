@@ -8,7 +8,18 @@ import type { ExplorerPath } from "../../../model-check/report/trace/explorer-pa
 import { twoPhaseCommitSuite } from "../../../model-check/suites/commit/two-phase-commit.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
-import { type AnyModel, fifo, machine, named, names, record, system, unordered, variables } from "../../../src/index.ts"
+import {
+  type AnyModel,
+  fair,
+  fifo,
+  machine,
+  named,
+  names,
+  record,
+  system,
+  unordered,
+  variables,
+} from "../../../src/index.ts"
 import { randomModel, soundDescription } from "../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../support/random-system.ts"
 import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
@@ -239,10 +250,7 @@ describe("the shortest-path search", () => {
       .toEqual({ way: ["acquire(w2)", "expire", "acquire(w1)"] })
     expect(await find([], { property: "used" })).toEqual({ way: ["acquire(w2)"] })
     // Liveness is checked from the initial states.
-    expect(await find(broken, { property: "fair" })).toEqual({
-      way: [],
-      forever: "then the behaviour stutters forever, and the goal of fair stays false, since lease = nobody",
-    })
+    expect(await find(broken, { property: "fair" })).toEqual({ way: [] })
   })
 
   it("continues from a state outside the constraint", async () => {
@@ -267,12 +275,85 @@ describe("the shortest-path search", () => {
     expect(await none("lease")).toBe(
       "the expression evaluates to nobody, not to a boolean; compare it, as in lease === …",
     )
-    expect(await none("working.w1.length.x")).toBe(
-      "expression working.w1.length.x threw: Cannot read properties of undefined (reading 'x')",
-    )
+    expect(await none("working.w1.length.x")).toBe("no searched state has the field working.w1.length")
+    expect(await none("lease.x()")).toMatch(/^expression lease\.x\(\) threw: .* is not a function$/)
     expect(await none(`lease === "w2" && working.w3.x`)).toMatch(
       /^property .* reads working\.w3, which is not declared/,
     )
+  })
+})
+
+describe("a search that names fields", () => {
+  const Role = Schema.Union([Schema.TaggedStruct("Idle", {}), Schema.TaggedStruct("Busy", { jobs: Schema.Int })])
+  const { action, model } = variables({ role: Role, notes: Schema.Array(Schema.Struct({ text: Schema.String })) })
+  const explorer = new Explorer(model({
+    name: "a worker",
+    initial: { role: { _tag: "Idle" }, notes: [] },
+    actions: { start: action(() => ({ role: { _tag: "Busy", jobs: 1 }, notes: [{ text: "role.x" }] })) },
+  }))
+
+  it.each([
+    `role === "Busy"`,
+    "role.jobs === 1",
+    `role["jobs"] > 0 && role !== "Idle"`,
+    `notes[0].text === "role.x"`,
+    `notes[0]?.text.startsWith("role") === true`,
+    `[...s.notes].some((s) => s.text.length > 1)`,
+    `typeof role.jobs === "number"`,
+  ])("finds %s", async (expression) => {
+    expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({ way: ["start"] })
+  })
+
+  const NOT_FOUND = "Not found in any of the 2 states reachable from here."
+
+  it.each([
+    ["role.job === 1", "no searched state has the field role.job; did you mean jobs?"],
+    ["role.job !== 1", "no searched state has the field role.job; expected one of: _tag"],
+    [`notes.some((note) => note.test === "a")`, "no searched state has the field note.test; did you mean text?"],
+    [`role === "busy"`, `${NOT_FOUND} role is never busy; its values include Idle, Busy{jobs: 1}.`],
+    ["role.jobs === 2", NOT_FOUND],
+    [`notes[1].text === "a"`, NOT_FOUND],
+  ])("explains why %s has no match", async (expression, none) => {
+    expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({ none })
+  })
+})
+
+describe("the violations of a path", () => {
+  const { action, always, eventually, infinitelyOften, model } = variables({ at: Schema.Literals([0, 1, 2, 3]) })
+  const move = (from: 0 | 1 | 2, to: 0 | 1 | 2 | 3) => action((s) => s.at === from && { at: to })
+  const circling = (leave: ReturnType<typeof move>) =>
+    model({
+      name: "a circle with an exit",
+      initial: { at: 0 },
+      actions: { enter: fair(move(0, 1), "weak"), up: fair(move(1, 2), "weak"), down: fair(move(2, 1), "weak"), leave },
+      properties: { leaves: eventually((s) => s.at === 3), returns: infinitelyOften((s) => s.at === 0) },
+    })
+  const optional = circling(move(2, 3))
+  const lasso = ["enter", "up", "down"]
+  const reasons = (model: AnyModel, path: ExplorerPath) =>
+    new Explorer(model).sceneAt(path).claims.flatMap(({ name, reason, verdict }) =>
+      verdict === "false" ? [`${name}: ${reason?.split(",")[0]}`] : []
+    )
+
+  it("include each liveness property that a fair cycle or a final stutter violates", () => {
+    expect(reasons(optional, lasso))
+      .toEqual(["leaves: steps 2 to 3 repeat forever", "returns: steps 2 to 3 repeat forever"])
+    expect(reasons(optional, ["enter", "up", "leave"])).toEqual(["returns: the behaviour stutters forever"])
+    expect(reasons(optional, ["enter", "up"])).toEqual([])
+    expect(reasons(circling(fair(move(2, 3), "strong")), lasso)).toEqual([])
+  })
+
+  it("are those of its test and of its replay", () => {
+    expect(new Explorer(optional).sceneAt(lasso).test).toContain(`expect(violation?.property).toBe("leaves")`)
+    expect(replayed(optional, lasso.join("/"))).toMatchObject({ violation: { property: "leaves" }, trace: { loop: 1 } })
+    expect(replayed(optional, "enter/up")).toMatchObject({ violation: undefined, difference: undefined })
+  })
+
+  it("keep the step at which a safety property first failed", () => {
+    const { claims, violations } = new Explorer({ ...optional, properties: { low: always((s) => s.at < 2) } })
+      .sceneAt([...lasso, "up", "down"])
+    expect(claims[0].verdict).toBe("true")
+    expect(violations).toEqual([{ property: "low", step: 2 }])
   })
 })
 
@@ -291,7 +372,7 @@ test("this path violates alone", () => {
   expect(violation?.property).toBe("alone")
 })
 `)
-    expect(test(["acquire(w1)"])).toContain("expect(violation?.property).toBeUndefined()")
+    expect(test(["acquire(w2)"])).toContain("expect(violation?.property).toBeUndefined()")
 
     expect(replayed(lease(true), "acquire(w1)/expire/acquire(w2)").violation?.property).toBe("alone")
     const { difference, trace } = replayed(lease(false), "http://127.0.0.1:1234/x/#/acquire(w1)/expire/acquire(w2)")
@@ -344,7 +425,7 @@ describe("the explorer on random models", () => {
         Effect.catchTag("CheckFailed", ({ report }) => Effect.succeed({ ...report, properties: [] })),
       ),
     )
-    const decided = report.properties.filter(({ trace }) => trace !== undefined && trace.loop === undefined)
+    const decided = report.properties.filter(({ trace }) => trace !== undefined)
     if (report.properties.length === 0) return
     const explorer = new Explorer(model)
     disproves(explorer, report.properties)
@@ -354,7 +435,7 @@ describe("the explorer on random models", () => {
       expect(scene.steps).toBe(trace.steps.length - 1)
       if (scene.error !== undefined) continue
       const claim = scene.claims.find((claim) => claim.name === name)
-      if (claim?.verdict === "open") continue
+      if (claim?.verdict === "open" && trace.loop === undefined) continue
       kinds.add(kind)
       expect([name, claim?.verdict]).toEqual([name, verdict === "violated" ? "false" : "true"])
     }

@@ -34,7 +34,7 @@ it("requires the secret URL and a valid Host header", () =>
 
     expect((await send(address, { host: `example.org:${port}` })).status).toBe(403)
     expect((await send(`${address}ask`, { ...query, host: "example.org" })).status).toBe(403)
-    for (const path of ["/", "/ask", "/changes", "/explore.js"]) {
+    for (const path of ["/", "/ask", "/version", "/explore.js"]) {
       expect((await send(`${origin}${path}`, path === "/ask" ? query : {})).status).toBe(404)
     }
     const { headers } = await send(address)

@@ -106,10 +106,11 @@ describe("a fair group", () => {
   it("is assumed by the explorer", async () => {
     const find = (model: AnyModel) => Effect.runPromise(new Explorer(model).find([], { property: "works" }))
     expect(await find(perProcess)).toEqual({ none: "Not found in any of the 8 states reachable." })
-    expect(await find(apart)).toEqual({
-      way: ["wave", "wave"],
-      forever: "then steps 1 to 2 repeat forever, and the goal of works(p: p1) stays false, since done.p1 = false",
-    })
+    expect(await find(apart)).toEqual({ way: ["wave", "wave"] })
+    const reasonIn = (model: AnyModel) => new Explorer(model).sceneAt(["wave", "wave"]).claims[0].reason
+    expect(reasonIn(perProcess)).toBeUndefined()
+    expect(reasonIn(apart))
+      .toBe("steps 1 to 2 repeat forever, and the goal of works(p: p1) stays false, since done.p1 = false")
   })
 
   it("stays in a variant, unless that replaces the groups", () => {

@@ -150,6 +150,15 @@ describe("a report as text", () => {
       .toContain("fine is undecided because the state space is large or infinite; bound what grows")
   })
 
+  it("does not say that a message is never received, if a trace may show that it is ignored", () => {
+    const model = twoPhaseCommit({ participants: 1, maxDecisionRequests: 1, network: unordered() }).model()
+    const { name, needs } = model.milestones!.find(({ name }) => name === "p1 receives Abort")!
+    const vacuous = [{ kind: "milestone", name, needs: needs!, reason: "" }] as const
+    const report: Report = { ...steady(Effect.runSync(check(lamp))), vacuous }
+    expect(outcomeText(outcome({ model: { ...lamp, system: model.system! }, report }), plain))
+      .toContain("warning: never happens, or is always ignored: p1 receives Abort\n")
+  })
+
   it("warns of vacuous properties, and groups the unreached milestones of the user's own code", () => {
     const about = ["p1 receives Abort", "p2 receives Abort", "Abort is sent", "Commit is sent", "a dawn", "no dawn"]
     const report: Report = {

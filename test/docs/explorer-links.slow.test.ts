@@ -1,0 +1,38 @@
+import { Effect } from "effect"
+import { describe, expect, it } from "vitest"
+import { linksWithoutViolation, showsViolation } from "../../docs/generator/explorer-links.ts"
+import { storyMarkup } from "../../docs/generator/story.ts"
+import { Explorer } from "../../model-check/explorer/explorer.ts"
+import { openingRun } from "../../model-check/explorer/opening.ts"
+import { suites } from "../../model-check/suites/index.ts"
+import type { AnyModel } from "../../src/index.ts"
+import { long } from "../support/slow.ts"
+import { links, subjectOf } from "./subjects.ts"
+
+describe("a link to a failing run", () => {
+  // The site's build applies this check to every page.
+  it("must show its violation at the end of its path", async () => {
+    const subject = await subjectOf("lock/pessimistic-lock", ["starves-2"])
+    const story = storyMarkup(subject, subject.checked[0], links, false)
+    const shortened = story.replace(/(explore\.html[^"]*)\/[^/"]*"/, `$1"`)
+    expect(linksWithoutViolation(new Map([["whole.html", story], ["shortened.html", shortened]]))).toEqual([
+      "shortened.html links to a run of lock/pessimistic-lock/starves-2 in which the explorer shows no violation",
+    ])
+  })
+
+  for (const { configurations, name } of suites) {
+    long(`of ${name} shows its violation if it has no path`, async () => {
+      const explorerOf = (model: AnyModel) => new Explorer(model)
+      const blank: Array<string> = []
+      for (const configuration of configurations.filter(({ expected }) => expected.verdict === "violated")) {
+        const { constants, expected, model } = configuration
+        // The search has more time than on the site, since the machine may be busy.
+        const { way } = await Effect.runPromise(
+          openingRun(model(constants), expected, undefined, explorerOf, { maxSeconds: 600 }),
+        )
+        if (!showsViolation(configuration, way)) blank.push(configuration.name)
+      }
+      expect(blank).toEqual([])
+    })
+  }
+})

@@ -1,0 +1,105 @@
+import { Effect } from "effect"
+import { describe, expect, it } from "vitest"
+import { Explorer, type Scene } from "../../../model-check/explorer/explorer.ts"
+import { sizesOf } from "../../../model-check/explorer/limits.ts"
+import { openingOf, openingRun } from "../../../model-check/explorer/opening.ts"
+import type { ExplorerPath } from "../../../model-check/report/trace/explorer-path.ts"
+import { CORE_PROTOCOLS } from "../../../model-check/suites/core-protocols.ts"
+import { suites } from "../../../model-check/suites/index.ts"
+import type { AnyModel } from "../../../src/index.ts"
+
+/** The explorer on a protocol's opening, or on another of its configurations. */
+const opened = async (name: string, other?: string, limit = {}) => {
+  const suite = suites.find((suite) => suite.name === name)!
+  const { configuration, reaches } = other === undefined
+    ? openingOf(suite)
+    : { configuration: other, reaches: undefined }
+  const { constants, expected, model } = suite.configurations.find(({ name }) => name === configuration)!
+  const explorerOf = (model: AnyModel) =>
+    new Explorer(model, suite.show, undefined, { page: suite.page!, configuration }, sizesOf(suite, constants))
+  const made = model(constants)
+  const start = await Effect.runPromise(openingRun(made, expected, reaches, explorerOf, limit))
+  const explorer = explorerOf(made)
+  const find = (expression: string, from = start.way) => Effect.runPromise(explorer.find(from, { expression }))
+  return { ...start, explorer, find }
+}
+
+/** Takes the first step that is no fault, until there is none. */
+const playedOut = (explorer: Explorer, path: ExplorerPath): Scene => {
+  const scene = explorer.sceneAt(path)
+  const step = scene.next.find(({ changes, isFault }) => !isFault && changes.length > 0)
+  return step === undefined ? scene : playedOut(explorer, [...path, step.name])
+}
+
+describe.each(Object.keys(CORE_PROTOCOLS))("the opening of %s", (name) => {
+  it("has a fault within two steps, and every cell of its summary can be searched for", async () => {
+    const { explorer, find, way } = await opened(name)
+    const { near, next, summary } = explorer.sceneAt(way)
+    // A balancer's model has no processes, so the failure of a server is an ordinary action.
+    expect(near.links.some(({ isFault }) => isFault) || next.some(({ name }) => name.startsWith("die("))).toBe(true)
+    const cells = summary.flatMap(({ fields, title }) =>
+      fields.map(({ name, text }) => `${title.split(" ")[0]}[${JSON.stringify(name)}] === ${JSON.stringify(text)}`)
+    )
+    expect(cells.filter((cell) => cell.endsWith(`"?"`))).toEqual([])
+    expect(await find(cells.join(" && "))).toEqual({ way })
+  })
+})
+
+describe("a learner who crashes the leader", () => {
+  it.each([
+    ["replication/raft-cluster", "crash(s1)", `s2.role === "Leader" && s2.term === 2`],
+    ["consensus/multi-paxos", "stop(s1)", `s2.role === "leader"`],
+    ["replication/failover", "stop(s1)", `s2.view === "2: s2"`],
+  ])("of %s sees that it is down, and that another takes over", async (name, fault, successor) => {
+    const { explorer, find, way } = await opened(name)
+    const { lost, summary } = explorer.sceneAt([...way, fault])
+    expect(lost).toBeUndefined()
+    const row = summary.find(({ title }) => /^s1 \((down|stopped)\)$/.test(title))!
+    expect(row.fields.map(({ text }) => text).join()).not.toMatch(/leader|follower/)
+    const { reached } = playedOut(explorer, [...way, fault])
+    expect(await find(successor, reached)).toEqual({ way: reached })
+  })
+
+  it("is told which bound ends Raft's run", async () => {
+    const { explorer, way } = await opened("replication/raft-cluster")
+    expect(explorer.sceneAt(way).limits).toBeUndefined()
+    const { limits } = playedOut(explorer, [...way, "crash(s1)"])
+    expect(limits?.reached).toBe("the budget of s1")
+    expect(limits?.declared[0]).toBe("terms = 1,2,0: per server, the last term in which it may be a candidate")
+  })
+})
+
+describe("a search by the names of the tables", () => {
+  it("finds a field of the summary, a tag, and a variable that is listed under its process", async () => {
+    const { explorer, find } = await opened("replication/raft-cluster", "leader-crashes")
+    const end = async (expression: string) => {
+      const found = await find(expression)
+      return "none" in found ? found.none : explorer.sceneAt(found.way).steps
+    }
+    const same = [
+      ["s2.term === 2", "s2.currentTerm === 2"],
+      ["s2.term > s1.term", "s2.currentTerm > s1.currentTerm"],
+      [`"Leader" === s1.role`, `s1.role._tag === "Leader"`],
+      [`s1.status === "down"`, `status.s1 === "down"`],
+    ]
+    for (const [shown, stored] of same) {
+      expect(await end(shown)).toBeGreaterThan(0)
+      expect(await end(shown)).toBe(await end(stored))
+    }
+    expect(await end("s2.tern !== 2")).toBe("no searched state has the field s2.tern; did you mean term?")
+  })
+})
+
+describe("a failing configuration", () => {
+  it("opens on a lasso whose counters grow", async () => {
+    const { explorer, way } = await opened("consensus/single-decree-paxos", "outbid-forever")
+    expect(explorer.sceneAt(way).claims.find(({ verdict }) => verdict === "false")?.reason)
+      .toMatch(/^steps \d+ to \d+ repeat forever with higher numbers, and /)
+  })
+
+  it("says why it has no counterexample if the search reaches its limit", async () => {
+    const { remark, way } = await opened("commit/two-phase-commit", "blocked-3", { maxStates: 10 })
+    expect(way).toEqual([])
+    expect(remark).toMatch(/^This configuration should violate nonBlocking, .* the search stopped at its limit\.$/)
+  })
+})
