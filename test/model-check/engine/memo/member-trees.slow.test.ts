@@ -40,9 +40,10 @@ const sizes = { ...THREAD_SIZES, alone: 0, again: 0, page: 1, transferSize: 1, l
 let hits = 0
 beforeEach(() => {
   hits = 0
-  // A small model's hits are all computed again, for the audits. The search must be right without that.
-  const revisits = vi.spyOn(CallAuditor.prototype, "revisitOf").mockImplementation(() => void hits++)
-  return () => revisits.mockRestore()
+  // The audits repeat all hits of a small model, and log all reads. The search must be right without that help.
+  vi.spyOn(CallAuditor.prototype, "revisitOf").mockImplementation(() => void hits++)
+  vi.spyOn(CallAuditor.prototype, "needsReads", "get").mockReturnValue(false)
+  return () => vi.restoreAllMocks()
 })
 
 const twinOf = (model: AnyModel) => {
@@ -147,7 +148,8 @@ describe("with member trees, the search agrees with the naive twin", () => {
 
   it("on two threads", () => {
     // Both threads must make the same calls, or they would take their models for different ones.
-    const revisits = vi.spyOn(CallAuditor.prototype, "revisitOf").mockReset()
+    vi.restoreAllMocks()
+    const revisits = vi.spyOn(CallAuditor.prototype, "revisitOf")
     const module = new URL("random-sets.ts", import.meta.url).href
     fc.assert(
       fc.property(setsDescription, fc.constantFrom(0, 32), (description, FEW_LONG_READS) => {
