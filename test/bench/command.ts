@@ -18,13 +18,9 @@ export interface Measurement extends Run {
 }
 
 /** Writes the model as JavaScript that imports the package. Splitting keeps the other models from being loaded. */
-const writeModel = (project: string, name: string): Promise<unknown> =>
+const writeModel = (project: string, contents: string): Promise<unknown> =>
   build({
-    stdin: {
-      contents: `import { corpus } from "./corpus.ts"
-        export const model = (await corpus.find(({ name }) => name === ${JSON.stringify(name)}).load())()`,
-      resolveDir: import.meta.dirname,
-    },
+    stdin: { contents, resolveDir: import.meta.dirname },
     bundle: true,
     splitting: true,
     format: "esm",
@@ -42,13 +38,25 @@ const writeModel = (project: string, name: string): Promise<unknown> =>
     }],
   })
 
-/** Prepares a project below `folder`, and returns a function that runs the command of `checkout` there. */
-export const command = async (folder: string, checkout: string, entry: Entry): Promise<() => Measurement> => {
+/**
+ * Prepares a project below `folder` that has `checkout` as its package, and returns its path.
+ *
+ * @param source - a module of this folder, which becomes the project's `model.mjs`.
+ */
+export const projectOf = async (folder: string, checkout: string, source?: string): Promise<string> => {
   const project = mkdtempSync(join(folder, "project-"))
   mkdirSync(join(project, "node_modules"))
   symlinkSync(resolve(checkout), join(project, "node_modules/touchstone"))
   symlinkSync(resolve(checkout, "node_modules/effect"), join(project, "node_modules/effect"))
-  if (entry.load !== undefined) await writeModel(project, entry.name)
+  if (source !== undefined) await writeModel(project, source)
+  return project
+}
+
+/** Prepares a project below `folder`, and returns a function that runs the command of `checkout` there. */
+export const command = async (folder: string, checkout: string, entry: Entry): Promise<() => Measurement> => {
+  const source = `import { corpus } from "./corpus.ts"
+    export const model = (await corpus.find(({ name }) => name === ${JSON.stringify(entry.name)}).load())()`
+  const project = await projectOf(folder, checkout, entry.load && source)
   const target = entry.load === undefined ? entry.name : "./model.mjs"
   const words = ["check", target, "--json", "--threads", "1", entry.symmetry ? "--symmetry" : "--no-symmetry"]
   return () => {

@@ -13,6 +13,7 @@ const BENCHMARKS = [
   "commit",
   "conformance",
   "dead-messages",
+  "fuzzer",
   "hit-rate",
   "kernel",
   "liveness",

@@ -749,6 +749,7 @@ const replica = voting.process({
   timers: byName(replicas, (name) => ({ votes }) => votes.includes(name) ? ignore : voting.next({ votes: [...votes, name] })),
   observed: ["votes"],
 })
+const counts: { readonly 1: number; readonly 2: number } = byName([1, 2], (id) => id + 1)
 const all = system({ name: "s", processes: replicas.map((name) => named(name, replica)), network: connections() })
 all.always((s) => replicas.every((name) => s.votes[name].length < 3 || s.state[name].votes[0] === name))`,
     ],

@@ -6,7 +6,7 @@ import { type WalkOptions, WalkSearch } from "../../../../model-check/engine/wal
 import { walks } from "../../../../model-check/engine/walk/walks.ts"
 import { paxosRegister } from "../../../../spec/stateright/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { type AnyModel, encode, InvalidDefinition, type Trace, variables } from "../../../../src/index.ts"
+import { type AnyModel, encode, InvalidDefinition, range, type Trace, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTrace, naiveTwin, type TakenStep } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
@@ -144,6 +144,41 @@ describe("a search by walks", () => {
     expect(again).toMatchObject({ verdict: "violated", walks: 1, generated: rest.length })
     expect(again.properties[0]?.trace).toEqual(trace)
     expect(walked(counter, { replay: [0, 1] })).toMatchObject({ verdict: "incomplete", walks: 1, generated: 1 })
+  })
+})
+
+describe("a violation that a walk has found", () => {
+  const { action, always, model } = variables({ n: Schema.Int, last: Schema.Int })
+  const counter = model({
+    name: "counter",
+    initial: { n: 0, last: 0 },
+    actions: { add: action({ by: range(1, 40) }, (s, { by }) => ({ n: s.n + by, last: s.n })) },
+    properties: { low: always((s) => s.n < 300) },
+  })
+  const whole = walked(counter)
+  const expectReplayed = ({ properties: [{ replay, trace, verdict }] }: Report) => {
+    expect(verdict).toBe("violated")
+    expect(encode(walks(counter)(replay!).trace)).toBe(encode(trace))
+  }
+
+  it.each(["max-seconds", "memory", "interrupted"] as const)(
+    "is in every report from then on, also after %s",
+    (why) => {
+      const search = new WalkSearch(counter)
+      while (search.progress().walks !== whole.walks) search.run(0)
+      expectReplayed(search.report())
+      search.stop(why)
+      search.run(0)
+      expect(search.report().stopped).toBe(why)
+      expectReplayed(search.report())
+    },
+  )
+
+  it("is reported if shortening it reaches the memory limit", () => {
+    const reports = range(5, 20).map((part) => walked(counter, { memory: whole.peakMemoryBytes * part / 20 }))
+    const cut = reports.filter(({ stopped, walks }) => stopped === "memory" && walks === whole.walks)
+    expect(cut.length).toBeGreaterThan(0)
+    cut.forEach(expectReplayed)
   })
 })
 

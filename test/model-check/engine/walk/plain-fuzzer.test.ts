@@ -1,0 +1,146 @@
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { DrawingScheduler } from "../../../../model-check/engine/walk/drawing-scheduler.ts"
+import { replayed } from "../../../../model-check/engine/walk/profile-fuzzer.ts"
+import { Walker } from "../../../../model-check/engine/walk/walker.ts"
+import { type AnyModel, append, list, range, record, set, variables } from "../../../../src/index.ts"
+import { erc20 } from "../../../bench/erc20.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { slow, slowGroup } from "../../../support/slow.ts"
+
+const fuzzed = (model: AnyModel, options: CheckOptions = {}) =>
+  Effect.runSync(check(model, { search: "walk", walks: 50, depth: 10, ...options }))
+
+const { action, always, deadlockFree, each, model, reachable } = variables({
+  n: range(0, 5_000),
+  log: list(range(0, 9), 20),
+  inbox: record(["a", "b"], set(range(0, 9))),
+})
+const initial = { n: 0, log: [], inbox: () => [3, 4] }
+
+/** A model with `side` squared combinations. `next` gives the new `n`, unless the step is disabled. */
+const square = (
+  side: number,
+  next: (n: number, x: number, y: number) => number | false,
+  properties: NonNullable<Parameters<typeof model>[0]["properties"]>,
+): AnyModel =>
+  model({
+    name: "square",
+    initial,
+    actions: {
+      put: action({ x: range(1, side), y: range(1, side).map((y) => ({ y })) }, (s, { x, y: { y } }) => {
+        const n = next(s.n, x, y)
+        return n !== false && { n }
+      }),
+    },
+    properties,
+  })
+const [LARGE, WIDE] = [91, 257]
+/** Less than the bindings of a large model need. */
+const LITTLE_MEMORY = 5_000_000
+
+const climbing = (n: number, x: number) => n + x % 2
+
+describe("a large model", () => {
+  const counter = square(LARGE, climbing, { low: always((s) => s.n < 4) })
+
+  it("is not compiled to find, shorten and replay a shallow bug", () => {
+    const { peakMemoryBytes, properties: [found], walks } = fuzzed(counter)
+    expect([walks, found.trace?.steps.length]).toEqual([0, 5])
+    const again = fuzzed(counter, { replay: found.replay! })
+    expect(again.properties).toEqual([found])
+    expect(Math.max(peakMemoryBytes, again.peakMemoryBytes)).toBeLessThan(LITTLE_MEMORY)
+  })
+
+  it("has replay numbers that mean the same without their hints", () => {
+    const [{ replay, trace }] = fuzzed(counter).properties
+    const again = fuzzed(counter, { replay: replay!.map((choice) => choice % 2 ** 32) })
+    expect(again.properties[0].trace).toEqual(trace)
+    expect(again.peakMemoryBytes).toBeGreaterThan(LITTLE_MEMORY)
+  })
+
+  it("replays a walk from one of many initial states", () => {
+    const many = model({
+      name: "many",
+      initial: range(0, 1_100).map((n) => ({ ...initial, n })),
+      actions: { note: action((s) => s.n % 50 === 7 && { log: append(1) }) },
+      properties: { short: always((s) => s.log.length < 2) },
+    })
+    const { properties, walks } = fuzzed(many)
+    expect([walks, properties[0].verdict]).toEqual([0, "violated"])
+    expect(fuzzed(many, { replay: properties[0].replay! }).properties).toEqual(properties)
+  })
+
+  it("raises the compiled model's error", () => {
+    expect(() => fuzzed(square(LARGE, (n) => n + 1_000, { any: always(() => true) }))).toThrow(/put/)
+  })
+})
+
+describe("a wide action", () => {
+  it("is not bound in a passing run, which has guided and direct walks, and finds witnesses beyond the sample", () => {
+    const properties = { diagonal: reachable((s) => s.n === 1) }
+    const report = fuzzed(square(WIDE, (n, x, y) => x === y && x > 200 ? 1 : n ^ 2, properties), { walks: 200 })
+    expect(report).toMatchObject({ walks: 200, properties: [{ verdict: "holds" }] })
+    expect(JSON.stringify(report.remarks)).toMatch(/ of 200 walks skipped memoisation/)
+    expect(report.peakMemoryBytes).toBeLessThan(LITTLE_MEMORY)
+  })
+
+  slow("is bound to confirm a deadlock", () => {
+    const stuck = square(WIDE, (n) => n < 2 && n + 1, { live: deadlockFree() })
+    expect(fuzzed(stuck, { walks: 4 }).verdict).toBe("violated")
+  })
+
+  slow("is bound if its guard accepts few combinations", () => {
+    const rare = square(WIDE, (n, x, y) => x === 7 && y === n + 1 && n + 1, { low: always((s) => s.n < 2) })
+    expect(fuzzed(rare, { walks: 3 }).verdict).toBe("violated")
+  })
+})
+
+slowGroup("the extra walks of a plain model", () => {
+  it("find a bug that needs matching arguments, long before the requested walks end", () => {
+    const { verdict, walks } = fuzzed(erc20("boundaries"), { walks: 10_000, depth: 20, seed: 1 })
+    expect(verdict).toBe("violated")
+    expect(walks).toBeLessThan(1_000)
+  })
+
+  it("draw dependent parameters, and leave the guided walks as they are", () => {
+    const reading = model({
+      name: "reading",
+      initial,
+      actions: {
+        read: action(
+          { from: ["a", "b"], item: ({ from }) => each(["inbox", from]), x: range(1, 30), y: range(1, 30) },
+          (s, { item, x, y }) => ({ n: x === y ? s.n + 1 : 0, log: append(item) }),
+        ),
+      },
+      properties: { bounded: always(({ log, n }) => n <= log.length), lucky: reachable((s) => s.n > 0) },
+    })
+    const [mixed, swarm] = [fuzzed(reading, { walks: 40 }), fuzzed(reading, { walks: 40, scheduler: "swarm" })]
+    expect(mixed.extraWalks).toBeGreaterThan(10)
+    expect([mixed.generated, mixed.properties]).toEqual([swarm.generated, swarm.properties])
+  })
+})
+
+slow("a direct walk of a random model has the states and verdicts of the compiled model", () => {
+  const seen = { steps: 0, violations: 0 }
+  fc.assert(
+    fc.property(soundDescription, fc.nat(), (description, seed) => {
+      const whole = randomModel(description)
+      const properties = Object.entries(whole.properties)
+        .filter(([, one]) => one.about === "states" && Object.keys(one.parameters).length === 0)
+      const model = { ...whole, properties: Object.fromEntries(properties) }
+      const [scheduler, walker] = [new DrawingScheduler(model), new Walker(model)]
+      scheduler.walk(seed, 20, 0)
+      const { path, state, violated } = scheduler.direct
+      const { length, violation } = replayed(walker, walker.seedFor(scheduler.start), path)
+      expect([length, violation === undefined]).toEqual([path.length, violated === undefined])
+      expect(violation !== undefined || model.constraint !== undefined || state.equals(walker.state)).toBe(true)
+      seen.steps += length
+      seen.violations += Number(violation !== undefined)
+    }),
+    reaching(200, { steps: 200, violations: 5 }, () => seen),
+  )
+})
