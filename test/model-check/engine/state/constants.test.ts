@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import { Memory } from "../../../../model-check/engine/memory.ts"
 import { Constants } from "../../../../model-check/engine/state/constants.ts"
 import { Location, ownerOf } from "../../../../model-check/engine/state/location.ts"
@@ -55,4 +55,19 @@ describe.each([0, 5_000])("a constant that only another thread knows, after %i o
     second.discover()
     expect([isMissed, second.constants.isLate]).toEqual([false, false])
   })
+})
+
+it("finds a constant among the items of a long list with one look-up for each", () => {
+  const constants = new Constants(() => {})
+  constants.watch("call")
+  const run = () => {
+    constants.beginRun()
+    for (let item = 0; item < 300; item++) constants.observe({ item }, at)
+    constants.observe(IDLE, at)
+  }
+  run()
+  using has = vi.spyOn(Set.prototype, "has")
+  run()
+  expect(has.mock.calls.length).toBeLessThan(10 * 300)
+  expect([...constants.known.values()]).toEqual([IDLE])
 })

@@ -1,7 +1,7 @@
-import { Option } from "effect"
+import { Option, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { changes, stateLines, traceLines } from "../../../../model-check/report/trace/trace.ts"
-import { emptyHistory, type History, invoked, list, returned, variables } from "../../../../src/index.ts"
+import { emptyHistory, type History, invoked, list, returned, set, variables } from "../../../../src/index.ts"
 import { everything, initial } from "../fixture.ts"
 
 const changed = (part: object) => changes(everything, initial, { ...initial, ...part })
@@ -124,4 +124,22 @@ it("prints a reordered list whole, and only the changes of one that is used as a
   const to = (...order: ReadonlyArray<number>) => changes(cache, { order: [1, 2, 3] }, { order })
   expect([to(2, 1, 3), to(3, 1, 2), to(2, 3, 4), to(1, 2, 3)])
     .toEqual([["order: now [2, 1, 3]"], ["order: now [3, 1, 2]"], ["order: + 4, - 1"], []])
+})
+
+it("reads each message of a large timed network a few times to print a step", () => {
+  const { action, model } = variables({ network: set(Schema.Unknown) })
+  const timed = model({ name: "timed", initial: { network: [] }, actions: { wait: action(() => false) } })
+  let reads = 0
+  const aged = (id: number, age: number) =>
+    new Proxy({ _tag: "Aged", age, message: { _tag: "Ping", id } }, {
+      get: (target, key) => (reads++, Reflect.get(target, key)),
+    })
+  const network = (from: number, age: number) => ({
+    network: Array.from({ length: 200 }, (_, at) => aged(from + at, age)),
+  })
+  expect(changes(timed, network(0, 0), network(1, 0)).join().match(/[+-] Ping\{id: \d+/g))
+    .toEqual(["+ Ping{id: 200", "- Ping{id: 0"])
+  expect(changes(timed, network(0, 0), { network: network(0, 1).network.toReversed() }).join().match(/0 → 1/g))
+    .toHaveLength(200)
+  expect(reads).toBeLessThan(200 * 200)
 })
