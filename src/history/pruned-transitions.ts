@@ -40,8 +40,9 @@ const withUnseenAppends = (
 ): typeof object => {
   const seen = entries.map(({ answer }) => answer?.result.value).filter((value) => typeof value === "string").toSorted()
   // The strings that start with a prefix directly follow it in lexicographic order.
+  // On long strings, comparing a slice is several times faster than `startsWith`.
   const isPrefix = (text: string): boolean =>
-    seen.at(partitionPoint(seen.length, (at) => seen[at] < text))?.startsWith(text) ?? false
+    seen.at(partitionPoint(seen.length, (at) => seen[at] < text))?.slice(0, text.length) === text
   /** The first of the merged states stands for all. */
   let unseen: unknown
   return {

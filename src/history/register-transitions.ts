@@ -41,6 +41,8 @@ export class RegisterTransitions {
   readonly initial: number
   /** Nothing grows during a search. */
   readonly bytes = 0
+  /** A step reads no value. */
+  readonly work = 0
 
   /**
    * @param entries - the reads, writes and compare-and-sets of one register, with well-formed results.

@@ -16,6 +16,7 @@ import { countAfter, isCounter, withUnseenAdditions } from "./counters.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { answerOf, completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 import { withRepeatableUpdates } from "./repeatable-updates.ts"
+import { runWhile } from "./run-while.ts"
 
 /** Some consecutive operations of a partition, and the earlier ones that may still take effect among them. */
 export interface Window {
@@ -33,8 +34,8 @@ export interface Window {
 export const MIN_WINDOWED = 256
 /** A step limit that suffices for a window with about ten concurrent operations. */
 export const WINDOW_STEPS = 100_000
-/** The steps between deadline checks. */
-const SLICE = 4_096
+/** A step counts as several if it takes more {@link Transitions.work} than this. */
+const WORK_PER_STEP = 64
 /** The numbers of operations on each side of a suspect, in the order in which they are tried. */
 const RADII = [4, 16, 64, 256, 1_024]
 /** Further suspects are near the first few. */
@@ -147,9 +148,8 @@ const endingOf = (
   const quick = quickVerdict({ ...criterion, object }, transitions, threads)
   if (quick !== undefined) return "wrong" in quick ? "none" : "found"
   const search = criterion.search(transitions, threads)
-  while (search.ending === undefined && search.steps < steps && hasTime()) {
-    search.run(Math.min(SLICE, steps - search.steps))
-  }
+  const maxWork = search.transitions.work + WORK_PER_STEP * steps
+  runWhile(search, steps, () => hasTime() && search.transitions.work <= maxWork)
   return search.ending
 }
 

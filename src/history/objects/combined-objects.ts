@@ -3,8 +3,10 @@
  *
  * @module
  */
+import { Record } from "effect"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { isBuiltIn, markBuiltIn } from "../built-in.ts"
+import { compactFormOf, hasCompactForm, withCompactForm } from "../compact-form.ts"
 import type { AnyObject } from "../guarded-object.ts"
 import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
@@ -97,6 +99,9 @@ export const combinedObjects = <O extends { readonly [name: string]: AnyObject }
       if (object.isQuery?.(operation) === true) return states.length > 0 ? [one] : []
       return states.map((state) => ({ object: nameOf(operation), state }))
     },
+  }
+  if (Object.values(objects).some(hasCompactForm)) {
+    withCompactForm(() => combinedObjects(Record.map(objects, compactFormOf)), combined)
   }
   return withOperationSchemas({
     operations: Object.assign({}, ...Array.from(schemas.values(), ({ operations }) => operations)),

@@ -10,6 +10,7 @@ import { isSameInOrder } from "../../model/values/insertion-order.ts"
 import { show } from "../../model/values/show.ts"
 import { aliasingOf } from "../aliasing.ts"
 import { isBuiltIn, markBuiltIn } from "../built-in.ts"
+import { compactFormOf, hasCompactForm, withCompactForm } from "../compact-form.ts"
 import { dependsOnOrder } from "../guarded-object.ts"
 import { QueryChangesState } from "../object-errors.ts"
 import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
@@ -150,6 +151,7 @@ export const independentObjects = <S, Operation, Result>(
       return [withState(states, operation, state), result]
     },
   })
+  if (hasCompactForm(one)) withCompactForm(() => independentObjects(compactFormOf(one)), lifted)
   const registers = registersOf(one)
   return registers === undefined ? lifted : withRegisters({ ...registers, keys: [...registers.keys, "object"] }, lifted)
 }

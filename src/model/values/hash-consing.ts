@@ -15,13 +15,24 @@ import { hasOnlyEnumerableStrings, hasOwnData } from "./plain.ts"
 /** The bytes per ID, excluding its key. */
 const ID_BYTES = 20
 
+/** The bytes of one part of a container, which is a pointer. */
+export const WORD_BYTES = 8
+
 /** Up to this many members, insertion sort is faster than the built-in sort. */
 const FEW_MEMBERS = 32
+
+/** The mean length of the runs into which a long key is split. */
+const RUN = 32
 
 let internerCount = 0
 
 /** Assigns IDs to values, starting at 1. */
 export class HashConser {
+  /** Measures the work so far: the parts of all containers that were read, and the words of long texts. */
+  partsRead = 0
+  /** How many of those belong to large containers and texts that were new, and so share no memory with earlier ones. */
+  largeParts = 0
+
   /** Identifies this interner, so that it recognises its own IDs among those cached on values. */
   readonly #internerId = ++internerCount
   readonly #memory: NumberStore
@@ -31,7 +42,11 @@ export class HashConser {
   /** The IDs of arrays and records, by their parts: see `#partsOf`. */
   readonly #lists: NumberLists
 
-  constructor(memory: NumberStore) {
+  readonly #sharesRuns: boolean
+
+  /** @param sharesRuns - whether long arrays that differ in a few elements share the rest of their keys. */
+  constructor(memory: NumberStore, sharesRuns = false) {
+    this.#sharesRuns = sharesRuns
     this.#memory = memory
     this.#lists = new NumberLists(memory)
   }
@@ -57,21 +72,52 @@ export class HashConser {
       // The map takes it for 0, but the encoder must count it.
       if (Object.is(value, -0)) encode(value)
       // `encode` throws for functions and symbols.
-      return this.#primitives.get(value) ?? (encode(value), this.#add(this.#primitives, value, 0))
+      const known = this.#primitives.get(value)
+      if (known !== undefined) return known
+      this.#measure(encode(value).length / WORD_BYTES, true)
+      return this.#add(this.#primitives, value, 0)
     }
     const known = cachedIdOf(value, this.#internerId)
     if (known > 0) return known
     const parts = this.#partsOf(value, encode)
+    const count = this.#count
     let id: number
     if (parts === undefined) {
       const encoded = encode(value)
       id = this.#encodings.get(encoded) ?? this.#add(this.#encodings, encoded, 2 * encoded.length)
+      this.#measure(encoded.length / WORD_BYTES, id > count)
     } else {
-      id = this.#lists.number(parts, parts.length, this.#count + 1)
-      if (id > this.#count) this.#count = id
+      id = this.#idOfList(this.#sharesRuns && parts.length > RUN * RUN ? this.#runsOf(parts) : parts)
+      this.#measure(parts.length, id > count)
     }
     cacheId(value, this.#internerId, id)
     return id
+  }
+
+  #idOfList(items: ReadonlyArray<number>): number {
+    const id = this.#lists.number(items, items.length, this.#count + 1)
+    if (id > this.#count) this.#count = id
+    return id
+  }
+
+  /**
+   * A shorter key: −4, then the IDs of the runs of a key. A run ends at an item with a certain hash, and not at a certain
+   * position, so that removing the first item changes only the first run (content-defined chunking).
+   */
+  #runsOf(parts: ReadonlyArray<number>): ReadonlyArray<number> {
+    const runs = [-4]
+    for (let [start, end] = [0, 1]; end <= parts.length; end++) {
+      const isLast = end === parts.length || (Math.imul(parts[end - 1], 0x9e3779b1) >>> 16) % RUN === 0
+      if (!isLast) continue
+      runs.push(this.#idOfList(parts.slice(start, end)))
+      start = end
+    }
+    return runs
+  }
+
+  #measure(parts: number, isNew: boolean): void {
+    this.partsRead += parts
+    if (isNew && parts > FEW_MEMBERS) this.largeParts += parts
   }
 
   /**

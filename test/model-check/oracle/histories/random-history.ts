@@ -133,7 +133,11 @@ export const subjects: ReadonlyArray<Subject> = [
   {
     name: "appendLog",
     object: appendLog(),
-    operations: [{ _tag: "Append", value: 1 }, { _tag: "Append", value: 2 }, { _tag: "Read", from: 0 }],
+    operations: [
+      { _tag: "Append", value: 1 },
+      { _tag: "Append", value: 2 },
+      ...[0, 1, -1].map((from) => ({ _tag: "Read", from })),
+    ],
     results: [
       ...small.map((offset) => ({ _tag: "AppendOk", offset })),
       ...[[], [1], [2], [1, 2], [2, 1]].map((values) => ({ _tag: "ReadOk", values })),
