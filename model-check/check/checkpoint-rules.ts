@@ -16,6 +16,7 @@ import {
   SET_ASIDE,
 } from "../engine/checkpoint/checkpoint-folder.ts"
 import { modelUnder, SEARCHED_AGAIN } from "../engine/checkpoint/stored-rules.ts"
+import { hasTiedStates } from "../engine/checkpoint/tied-states.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { Remark } from "../engine/report.ts"
 import { AUDITED } from "../engine/thresholds.ts"
@@ -61,6 +62,7 @@ export const rulesOf = (model: AnyModel, options: CheckOptions, audited = AUDITE
     hadAnyCheckpoint: () => hadAnyCheckpoint(folder),
     headers: () => ({ full: latestHeaders(folder), safety: latestHeaders(safetyFolderIn(folder)) }),
     passesAudit,
+    hasTiedStates: (phase) => hasTiedStates(modelUnder(phase.model, phase.rules), engineOptions(options)),
   })
 }
 
@@ -70,8 +72,8 @@ export const rulesReport = (
 ): { readonly applied: AppliedRules; readonly remarks: ReadonlyArray<Remark> } => {
   const applied = rulesIn(modelUnder(model, rules))
   if (rules === SEARCHED_AGAIN) {
-    const text = "an earlier release wrote the checkpoint, and the model or its protocol has changed since, " +
-      `so the search started again; the old files are in the subfolder ${SET_ASIDE}`
+    const text = "an earlier release wrote the checkpoint, and the model, its protocol or its symmetry reduction " +
+      `has changed since, so the search started again; the old files are in the subfolder ${SET_ASIDE}`
     return { applied: { ...applied, ...correctionsIn(model) }, remarks: [{ kind: "model", text }] }
   }
   if (applied.release === undefined) return { applied, remarks: [] }

@@ -128,14 +128,26 @@ export const symmetryMutants = [
   {
     name: "symmetry: ties between names are not broken",
     file: ORBITS,
-    from: "if (this.#targetCell() === undefined) this.#visitLeaf()",
-    to: "if (words.length > 0) this.#visitLeaf()",
+    from: "this.hadTies = this.#targetCell() !== undefined",
+    to: "this.hadTies = false",
   },
   {
     name: "symmetry: only one of the tied names is tried first",
     file: ORBITS,
-    from: "for (const first of candidates) {",
-    to: "for (const first of candidates.slice(0, 1)) {",
+    from: "for (const first of cell) {",
+    to: "for (const first of cell.slice(0, 1)) {",
+  },
+  {
+    name: "symmetry: the order of the names decides which tie is broken",
+    file: ORBITS,
+    from: "if (target >= 0 && rank[name] >= rank[target]) continue",
+    to: "if (target >= 0) continue",
+  },
+  {
+    name: "symmetry: orders with different fingerprints count as automorphic",
+    file: ORBITS,
+    from: "earlier.find(({ hi, lo }) => lo === leaf.lo && hi === leaf.hi)",
+    to: "earlier.at(0)",
   },
   {
     name: "symmetry: the last order counts, and not the least fingerprint",

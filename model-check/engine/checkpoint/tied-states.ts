@@ -1,0 +1,50 @@
+/**
+ * Release 0.19.0 changed the fingerprints of the orbits in which names stay tied after sorting (`orbits.ts`). An audit
+ * shows whether a checkpoint has such an orbit. A runner cannot audit its part alone, so it asks the model instead.
+ *
+ * @module
+ */
+import { isModelError } from "../../../src/model/errors.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
+import { FRESH } from "../abi.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
+import { inMemory } from "../explore/parts.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import { FactPermutation } from "../reduce/fact-permutation.ts"
+import { Orbits } from "../reduce/orbits.ts"
+import { AUDITED } from "../thresholds.ts"
+
+/** The last release with other fingerprints for those orbits. */
+export const EARLIER_ORBITS = "0.18.0"
+
+/** Whether names stay tied in one of a symmetric model's first states. All runners get the same result. */
+export const hasTiedStates = (model: AnyModel, { seed = 0, symmetry }: SearchOptions): boolean => {
+  let orbits: Orbits | undefined
+  let isTied = false
+  const visited: typeof inMemory.visited = (layout, ...settings) => {
+    const set = inMemory.visited(layout, ...settings)
+    return {
+      get count() {
+        return set.count
+      },
+      insert: (batch, vector) => {
+        set.insert(batch, vector)
+        orbits ??= new Orbits(FactPermutation.of(layout, search.exploration.names!))
+        for (let index = 0; index < batch.count && !isTied; index++) {
+          if (batch.found[index] !== FRESH) continue
+          orbits.find(vector(index), 0, 0)
+          isTied = orbits.hadTies
+        }
+      },
+    }
+  }
+  const options = { keepGoing: true, maxStates: AUDITED, seed, ...symmetry !== undefined && { symmetry } }
+  const search: ExplicitSearch = new ExplicitSearch(model, options, { stores: { ...inMemory, visited } })
+  try {
+    while (!search.run(Infinity));
+  } catch (error) {
+    // The check itself meets this error again, and reports it.
+    if (!isModelError(error)) throw error
+  }
+  return isTied
+}
