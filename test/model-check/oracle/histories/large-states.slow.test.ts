@@ -8,6 +8,7 @@ import {
   judge,
   type JudgedObject,
   mutex,
+  OnlineJudge,
   type RecordedOperation,
   setOfValues,
 } from "../../../../model-check/oracle/index.ts"
@@ -49,6 +50,19 @@ it.each<[string, JudgedObject, object]>([
     verdict: "inconsistent",
     stuck: expect.arrayContaining([expect.objectContaining({ recorded: wrong[2_900] })]),
   })
+})
+
+it("checks a log online without encoding its earlier entries", () => {
+  const online = new OnlineJudge(appendLog())
+  const append = (offset: number) => {
+    online.record({ process: "p", _tag: "Invoked", operation: { _tag: "Append", value: { offset } } })
+    return online.record({ process: "p", _tag: "Ok", result: { _tag: "AppendOk", offset } }).verdict
+  }
+  for (let offset = 0; offset < 500; offset++) append(offset)
+  using keys = vi.spyOn(Object, "keys")
+  expect(append(500)).toBe("consistent")
+  expect(keys.mock.calls.length).toBeLessThan(100)
+  expect(append(7)).toBe("inconsistent")
 })
 
 it("limits the explanation of a violation by the size of the states", () => {
