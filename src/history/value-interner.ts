@@ -4,7 +4,7 @@
  * @module
  */
 import { encode } from "../model/values/encoding.ts"
-import { HashConser, WORD_BYTES } from "../model/values/hash-consing.ts"
+import { HashConser } from "../model/values/hash-consing.ts"
 import { isSameInOrder, orderOf } from "../model/values/insertion-order.ts"
 import type { NumberStore } from "../model/values/number-lists.ts"
 import { aliasingOf } from "./aliasing.ts"
@@ -44,7 +44,7 @@ export class ValueInterner {
 
   /** The approximate bytes used by the values and by everything else in their store. */
   get bytes(): number {
-    return this.#bytes + WORD_BYTES * this.#names.largeParts
+    return this.#bytes + this.#names.largeBytes
   }
 
   /** The total size of the values that were looked up, in parts such as the elements of an array. */

@@ -16,7 +16,9 @@ import { hasOnlyEnumerableStrings, hasOwnData } from "./plain.ts"
 const ID_BYTES = 20
 
 /** The bytes of one part of a container, which is a pointer. */
-export const WORD_BYTES = 8
+const WORD_BYTES = 8
+/** The same for a hash table, with its chains and its free slots. */
+const HASHED_BYTES = 40
 
 /** Up to this many members, insertion sort is faster than the built-in sort. */
 const FEW_MEMBERS = 32
@@ -30,8 +32,8 @@ let internerCount = 0
 export class HashConser {
   /** Measures the work so far: the parts of all containers that were read, and the words of long texts. */
   partsRead = 0
-  /** How many of those belong to large containers and texts that were new, and so share no memory with earlier ones. */
-  largeParts = 0
+  /** The approximate bytes of the large containers and texts that were new, for a caller that keeps the values. */
+  largeBytes = 0
 
   /** Identifies this interner, so that it recognises its own IDs among those cached on values. */
   readonly #internerId = ++internerCount
@@ -74,7 +76,7 @@ export class HashConser {
       // `encode` throws for functions and symbols.
       const known = this.#primitives.get(value)
       if (known !== undefined) return known
-      this.#measure(encode(value).length / WORD_BYTES, true)
+      this.#measure(value, encode(value).length / WORD_BYTES, true)
       return this.#add(this.#primitives, value, 0)
     }
     const known = cachedIdOf(value, this.#internerId)
@@ -85,10 +87,10 @@ export class HashConser {
     if (parts === undefined) {
       const encoded = encode(value)
       id = this.#encodings.get(encoded) ?? this.#add(this.#encodings, encoded, 2 * encoded.length)
-      this.#measure(encoded.length / WORD_BYTES, id > count)
+      this.#measure(value, encoded.length / WORD_BYTES, id > count)
     } else {
       id = this.#idOfList(this.#sharesRuns && parts.length > RUN * RUN ? this.#runsOf(parts) : parts)
-      this.#measure(parts.length, id > count)
+      this.#measure(value, parts.length, id > count)
     }
     cacheId(value, this.#internerId, id)
     return id
@@ -101,8 +103,8 @@ export class HashConser {
   }
 
   /**
-   * A shorter key: −4, then the IDs of the runs of a key. A run ends at an item with a certain hash, and not at a certain
-   * position, so that removing the first item changes only the first run (content-defined chunking).
+   * A shorter key: −4, then the IDs of the runs of a key. A run ends at an item with a certain hash, and not at a
+   * certain position, so that removing the first item changes only the first run (content-defined chunking).
    */
   #runsOf(parts: ReadonlyArray<number>): ReadonlyArray<number> {
     const runs = [-4]
@@ -115,9 +117,10 @@ export class HashConser {
     return runs
   }
 
-  #measure(parts: number, isNew: boolean): void {
+  #measure(value: unknown, parts: number, isNew: boolean): void {
     this.partsRead += parts
-    if (isNew && parts > FEW_MEMBERS) this.largeParts += parts
+    if (!isNew || parts <= FEW_MEMBERS) return
+    this.largeBytes += parts * (value instanceof Map || value instanceof Set ? HASHED_BYTES : WORD_BYTES)
   }
 
   /**
