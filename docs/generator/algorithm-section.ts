@@ -88,7 +88,7 @@ const fieldsMarkup = (
 ): string =>
   fields.length === 0 ?
     "" :
-    `<h4>${title}</h4><dl class="fields">${
+    `${title && `<h4>${title}</h4>`}<dl class="fields">${
       fields.map(({ initial, meaning, name, parts, type }) => {
         const start = initial === undefined || initial === name
           ? ""
@@ -147,7 +147,7 @@ const roleMarkup = (subject: Subject, role: Role, links: Links, isOpen: boolean)
   const isExtended = extensions.length > 0
   const files = filesOf(role).filter((path) => subject.files.some((file) => file.path === path))
     .map((path) => `<a href="${sourcePageOf(subject)}.html#${sourceAnchorOf(role, path)}">${path}</a>`)
-  const options = fieldsMarkup("Parameters", parameters, render)
+  const options = fieldsMarkup(isExtended ? "" : "Parameters", parameters, render)
   return folded(
     titleMarkup(role),
     "",
@@ -169,7 +169,7 @@ const roleMarkup = (subject: Subject, role: Role, links: Links, isOpen: boolean)
         }</span></summary>${partMarkup(role, id, render)}</details>`
       ),
       // Most parameters of such a role belong to its extensions.
-      isExtended ? options : "",
+      isExtended && options !== "" ? `<details class="change"><summary>Parameters</summary>${options}</details>` : "",
       helpers.length === 0
         ? ""
         : `<details class="change"><summary>${counted(helpers.length, "definition")} that the code uses</summary>${

@@ -53,7 +53,8 @@ const provesWords = (proof: NamedSummary, previous: NamedSummary | undefined): s
   const isExtension = before.length > 1 && before.every((item) => items.includes(item))
   const names = provedOf({ proofs: [proof] }).map(({ name }) => name)
   const added = names.filter((_, at) => !before.includes(items[at]))
-  return `Proves ${ALL.format(isExtension ? ["all those of the previous proof", ...added] : names)}.`
+  if (!isExtension) return `Proves ${ALL.format(names)}.`
+  return `Proves the same as the previous proof${added.length === 0 ? "" : `, and also ${ALL.format(added)}`}.`
 }
 
 const PREMISES = "Assumptions and trusted code"

@@ -78,7 +78,7 @@ ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.joi
   }</p></div>`
   const summary = `${good}
 <dl>${list.join("\n")}${evidence === "" ? "" : `<dt>Evidence</dt><dd>${evidence}</dd>`}</dl>
-${hasTargets ? `<p class="shortcuts">${inline(line)}</p>` : ""}`
+${hasTargets ? `<p>${inline(line)}</p>` : ""}`
   const columns = (content: string): string => `<div${good === "" ? "" : ` class="first"`}>${content}</div>`
   // A balancer's load over time says more than its trace does, so it comes first.
   return page.group === "balance"
@@ -95,7 +95,7 @@ const stories = (subject: Subject, links: Links): Section | undefined => {
   return section(
     "stories",
     "Scenarios",
-    `<p class="quiet">Each scenario is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>`,
+    `<p class="quiet">The model checker found these traces. <span class="screen">The arrow keys step through them.</span></p>`,
     hasDefiningRun ? folded("Normal run", "", goodCase(subject), ` id="normal-run"`) : "",
     ...shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0 && !hasDefiningRun)),
   )
