@@ -248,6 +248,18 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
     ...store(["s1", "s2"], { change: rules.anyLogWins }),
     script: changesLeader(2),
   },
+  // The third server helps to elect the second, and then acknowledges a write of the first.
+  "replication/raft-cluster/sabotage-earlier-term-accepted": {
+    ...store(["s1", "s2"], { change: rules.earlierTermAccepted }),
+    script: async (run) => {
+      run.lose(among("s1", (name) => name === "s2"))
+      await elect(run, "s1", 1)
+      await elect(run, "s2", 2)
+      const written = put(run, "c1")
+      await (run.isBroken ? written : run.until("s1", ({ role }) => role._tag === "Follower"))
+      await get(run, "c2")
+    },
+  },
   "replication/raft-cluster/sabotage-answered-early": {
     ...store(["s1", "s2"], { change: rules.answeredEarly }),
     script: async (run) => {

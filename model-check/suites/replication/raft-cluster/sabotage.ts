@@ -76,6 +76,15 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     anyLogWins: {
       receive: { RequestVote: (original, state, message) => original(state, { ...message, lastLogTerm: Infinity }) },
     },
+    /** A follower handles the entries of a deposed leader as if it were still in that leader's term. */
+    earlierTermAccepted: {
+      receive: {
+        AppendEntries: (original, { currentTerm, ...state }, { term }) =>
+          state.role._tag === "Follower" && term < currentTerm
+            ? andThen(original({ ...state, currentTerm: term }), (after: any) => next({ ...after, currentTerm }))
+            : original(),
+      },
+    },
     /** A follower skips the consistency check. */
     notConsistent: {
       receive: {
