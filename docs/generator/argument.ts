@@ -33,7 +33,8 @@ const propertyItem = (subject: Subject, links: Links, { checked, name, statement
     ...statement === undefined ? [] : [statement.kind === "lemma" ? "a lemma of the [proof](#proof)" : proved],
     ...checked === undefined ? [] : [checked.isOnlyFuzzed ? "fuzzed" : "model-checked"],
   ]
-  const words = meaning ?? literalWithCode(statement!.description)
+  // A lemma may say less than the checked property of its name.
+  const words = statement?.kind !== "lemma" && meaning || literalWithCode(statement!.description)
   return `${target(name)}**\`${name}\`** (${evidence.join("; ")}): ${sentence(words)}`
 }
 
@@ -48,13 +49,16 @@ const runUrl = ({ checked, suite }: Subject, bug: CitedBug, isExplorable: boolea
   return isExplorable ? explorerUrl(bug) : `#${anchorOf(bug.name)}`
 }
 
-const bugItem = (bug: CitedBug, isExplorable: boolean): string => {
+/** @param described - the properties that the page describes elsewhere. */
+const bugItem = (bug: CitedBug, described: ReadonlyArray<string>, isExplorable: boolean): string => {
   const { configuration, name, property, steps, suite } = bug
+  const meaning = described.includes(property) ? undefined : suite.page?.claims?.[property]
   const path = `${suite.name}/${configuration.name}`
   const { label } = FAILURE_KINDS[kindOf(suite.page, configuration.name)]
   const description = scenarioWords({ suite }, configuration)
   return `${target(name)}**${label}:** ${isExplorable ? `[${description}](${explorerUrl(bug)})` : description}. ` +
-    `This violates \`${property}\`${steps ? ` in ${counted(steps, "step")}` : ""}: \`${path}\`.`
+    `This violates \`${property}\`${meaning ? ` (${meaning})` : ""}${steps ? ` in ${counted(steps, "step")}` : ""}: ` +
+    `\`${path}\`.`
 }
 
 /** The argument, and the lists that its citations link to. Both are Markdown, with unresolved links to pages. */
@@ -62,6 +66,7 @@ const partsOf = (subject: Subject, links: Links, isExplorable: boolean) => {
   const { departures, whyItWorks } = subject.suite?.page ?? {}
   if (whyItWorks === undefined) return undefined
   const { bugs, properties } = citationsOf(subject.suite!)
+  const described = [...properties.map(({ name }) => name), ...CORE_PROTOCOLS[subject.name]?.properties ?? []]
   const prose = blocks(...whyItWorks.map(unwrapped), labelled("Our version", departures && unwrapped(departures)))
     .replaceAll(PROPERTY, (_, name: string) => `[\`${name}\`](#${anchorOf(name)})`)
     .replaceAll(BUG, (_, name: string) => `](${runUrl(subject, bugs.find((bug) => bug.name === name)!, isExplorable)})`)
@@ -69,7 +74,7 @@ const partsOf = (subject: Subject, links: Links, isExplorable: boolean) => {
     "These properties check the steps of the argument:",
     list(properties.map((one) => propertyItem(subject, links, one))),
     "To print the run in which a property is violated, pass its name to `npx touchstone check`:",
-    list(bugs.map((one) => bugItem(one, isExplorable))),
+    list(bugs.map((one) => bugItem(one, described, isExplorable))),
   )
   return { cited, prose }
 }

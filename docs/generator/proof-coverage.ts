@@ -4,9 +4,9 @@
  * @module
  */
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
+import { ALL } from "./markup.ts"
 import { provedOf, type Subject } from "./subject.ts"
 
-const ALL = new Intl.ListFormat("en-GB")
 const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" })
 
 /**

@@ -8,11 +8,10 @@ import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import { instantiate } from "../../src/system/proof/instance.ts"
 import { conditionsOf } from "../../src/system/proof/summary.ts"
 import { blocks, collapsed, headed, labelled, list, literal, literalWithCode } from "./markdown.ts"
-import { counted, type Definition, folded, proseMarkup } from "./markup.ts"
+import { ALL, counted, type Definition, folded, proseMarkup } from "./markup.ts"
 import { unknownWords } from "./proof-unknowns.ts"
 import { type NamedSummary, provedOf, type Subject } from "./subject.ts"
 
-const ALL = new Intl.ListFormat("en-GB")
 const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" })
 
 /** The statements and the conditions of a suite's proofs. */

@@ -63,7 +63,6 @@ export const PUBLICATIONS: { readonly [citation: string]: string } = {
   PgBouncer: "https://www.pgbouncer.org/features.html",
   "leaderelection of client-go": "https://pkg.go.dev/k8s.io/client-go/tools/leaderelection",
   // Load balancing
-  "Analysis of a time-shared processor (1964)": doi("10.1002/nav.3800110105"),
   "Upstream: smooth weighted round-robin balancing (nginx, 2012)":
     "https://github.com/nginx/nginx/commit/52327e0627f49dbda1e8db695e63a4b0af4448b1",
   "Fast Weighted Round Robin (HAProxy, 2009)": "https://github.com/haproxy/haproxy/blob/master/src/lb_fwrr.c",
@@ -115,3 +114,6 @@ export const sourceMarkdown = (source: string): string => {
     ? literal(source)
     : source.split(citation).map(sourceMarkdown).join(`[${literal(citation)}](${PUBLICATIONS[citation]})`)
 }
+
+/** The sentence that credits a suite's `source`, as Markdown, or "" if it has none. */
+export const basedOn = (source: string): string => source && `Based on ${sourceMarkdown(source)}.`

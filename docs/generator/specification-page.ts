@@ -17,7 +17,7 @@ import { kitSection } from "./kit-section.ts"
 import { type Definition, folded, inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
-import { sourceMarkdown } from "./publications.ts"
+import { basedOn } from "./publications.ts"
 import { resultSection } from "./result-section.ts"
 import type { Page } from "./site-page.ts"
 import { sourcePageOf } from "./source-page.ts"
@@ -72,8 +72,8 @@ const opening = (subject: Subject, links: Links): readonly [top: string, ...Read
   const introduction = `<div><h1>${escaped(title)}</h1>
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
 <p class="lead">${render(page.purpose)}</p>
-<p>${render(page.idea)}</p>
-<p class="quiet">Based on ${inline(sourceMarkdown(source))}.${
+${proseMarkup(linked(page.idea, links))}
+<p class="quiet">${inline(basedOn(source))}${
     page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
   }</p></div>`
   const summary = `${good}
@@ -96,7 +96,7 @@ const stories = (subject: Subject, links: Links): Section | undefined => {
     "stories",
     "Scenarios",
     `<p class="quiet">The model checker found these traces. <span class="screen">The arrow keys step through them.</span></p>`,
-    hasDefiningRun ? folded("Normal run", "", goodCase(subject), ` id="normal-run"`) : "",
+    hasDefiningRun && subject.suite?.page?.good ? folded("Normal run", "", goodCase(subject), ` id="normal-run"`) : "",
     ...shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0 && !hasDefiningRun)),
   )
 }

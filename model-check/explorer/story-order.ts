@@ -48,8 +48,9 @@ const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">
  * A trace of a system with the same steps and the same final state, ordered in rounds, with faults as late as possible.
  *
  * @param keepsLast - whether the last step must stay last, because a step property is violated by it.
+ * @param hasEarlyFaults - puts the faults as early as possible instead.
  */
-export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolean): Trace => {
+export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolean, hasEarlyFaults = false): Trace => {
   const [first, ...steps] = trace.steps
   // A lasso keeps its order, unless it only stutters in its last state.
   const isCycle = trace.loop !== undefined && trace.loop < steps.length
@@ -60,13 +61,14 @@ export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolea
   const enabledOf = (state: CompiledState): ReadonlyMap<string, CompiledStep> =>
     new Map(compiled.enabled(state).map((step) => [textOf(step), step]))
 
+  const faultRank = hasEarlyFaults ? -1 : 2
   let state = start
   const pending = steps.map((step, index): PendingStep => {
     const text = textOf(step)
     const taken = enabledOf(state).get(text)
     if (taken === undefined) throw new Error(`${model.name} cannot take step ${index + 1} of its own trace`)
     state = taken.state
-    const rank = taken.isFault === true ? 2 : eventOf(step) === "timeout" ? 1 : 0
+    const rank = taken.isFault === true ? faultRank : eventOf(step) === "timeout" ? 1 : 0
     return { text, when: [rank, ...places[index + 1]] }
   })
   const end = encode(compiled.plain(state))

@@ -56,6 +56,13 @@ export const isPostponed = ({ after, before, process }: Transition, timer: strin
   return set?.at > running?.at
 }
 
+/** The ticks until the first timer of a process fires, if it has one. The clocks must run at the global rate. */
+export const ticksLeft = ({ clock = 0, timers }: any, process: string): number | undefined => {
+  // Without a horizon, a model has no clock, and its timers count down.
+  const times = Array.from<any>(timers).flatMap((timer) => timer.process === process ? [timer.at - clock] : [])
+  return times.length === 0 ? undefined : Math.min(...times)
+}
+
 /** Whether a step changes the state of its process or a timer, or sends a message. */
 const hasEffect = (step: StepDetails): boolean =>
   isChanged(step) || encode(step.after.timers ?? []) !== encode(step.before.timers ?? []) || sentIn(step).length > 0

@@ -99,7 +99,7 @@ export const sagaProof: Proof = proof({ name: "service/saga", module: import.met
         ),
     ),
     responsesAreTrue: lemma(
-      "A response agrees with the record, unless the saga has been aborted since.",
+      "A step that was reported as rejected or undone stays undone; one reported as done stays done until an abort.",
       (s) =>
         everyStep((to, from) =>
           s.sent("StepDone", { from, to }).every(() => recordOf(s, to, from) === "done" || isAborted(s, to)) &&

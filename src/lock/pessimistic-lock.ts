@@ -40,14 +40,14 @@
  * | a client may work for longer than that | another client then holds the lock too | `paused-2` |
  * | a rejected client retries | it can starve: the server has no queue, so others can always be first | `starves-2` |
  *
- * | operation | the client's term starts |
+ * | operation | the client's validity starts |
  * |---|---|
  * | acquiring the lock | when it sends `Acquire` |
  * | extending the lease | when it first sends `Extend`; until the response arrives, it relies on the previous lease |
  *
- * A holder should extend several times per term. While an extension is unconfirmed, `extend` retransmits it, so a lost
- * message does not cost the lock (`extension-lost-1`; otherwise `sabotage-extends-once`), provided that the holder
- * reaches the server within its term.
+ * A holder should extend several times per validity. While an extension is unconfirmed, `extend` retransmits it, so a
+ * lost message does not cost the lock (`extension-lost-1`; otherwise `sabotage-extends-once`), provided that the holder
+ * reaches the server within its validity.
  *
  * **Costs** 2 messages in 2 rounds each to acquire, extend and release the lock. The server forces a write for each
  * change of owner.
@@ -149,7 +149,7 @@ export const pessimisticLockServerRules = (lease: number) => {
  * The rules of a client. `pessimisticLockClient`, in `pessimistic-lock/constructors.ts`, deploys them. Only a model
  * needs a limit below `Infinity`.
  *
- * @param term - how long it relies on a lease, in ticks of its own clock.
+ * @param term - its *validity*: how long it relies on a lease, in ticks of its own clock.
  * @param requests - the maximum number of its requests.
  * @param extensions - the maximum number of extensions per request.
  * @param maxResent - the maximum number of retransmissions of `Extend` per request.
@@ -186,12 +186,12 @@ export const pessimisticLockClientRules = (
   const cancelTimers = [cancelTimer("even"), cancelTimer("odd")]
   const idle = (state: State): State => ({ requests: state.requests, phase: "idle", extension: 0, asked: 0 })
   /**
-   * Releases the lock. Also used if a grant arrives after its term has ended, which happens when a paused client
+   * Releases the lock. Also used if a grant arrives after its validity has ended, which happens when a paused client
    * receives it before its timers fire.
    */
   const releaseLock = (state: State) =>
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
-  /** *Become idle*, and send nothing. If the term of an unconfirmed extension has ended, so has the current one. */
+  /** *Become idle*, and send nothing. If the validity of an unconfirmed extension has ended, so has the current one. */
   const onTermEnd = (state: State) => next(idle(state), cancelTimers)
   return process({
     initial: { requests: 0, phase: "idle", extension: 0, asked: 0 },
@@ -200,10 +200,10 @@ export const pessimisticLockClientRules = (
        * If idle, increment `requests`, enter `waiting`, send `Acquire` with that number, and set `even` to `term`
        * ticks.
        *
-       * @term even, odd - Each timer measures one term, from the moment at which it was requested. The original lease
-       *   and extensions 2, 4, … use `even`; extensions 1, 3, … use `odd`. Two are needed because the current term
-       *   keeps running while the next is unconfirmed. A term has *ended* if its timer is due, even if it has not fired
-       *   yet.
+       * @term even, odd - Each timer measures one validity, from the moment at which it was requested. The original
+       *   lease and extensions 2, 4, … use `even`; extensions 1, 3, … use `odd`. Two are needed because the current
+       *   validity keeps running while the next is unconfirmed. A validity has *ended* if its timer is due, even if it
+       *   has not fired yet.
        * @term become idle - Enter `idle`, set `extension` and `asked` to 0, clear `resent`, and cancel both timers.
        */
       acquire: input((state) => {
@@ -225,7 +225,7 @@ export const pessimisticLockClientRules = (
         if (phase !== "holding") return ignore
         if (asked > extension) {
           const resent = state.resent ?? 0
-          // The response may be to the first copy, so the term still counts from that one.
+          // The response may be to the first copy, so the validity still counts from that one.
           return resent < maxResent
             ? next({ ...state, resent: resent + 1 }, send(server, { _tag: "Extend", request, extension: asked }))
             : ignore
@@ -242,7 +242,7 @@ export const pessimisticLockClientRules = (
     },
     receive: {
       /**
-       * If waiting and `request = requests`, enter `holding`. If the term has already ended, act as on `release`
+       * If waiting and `request = requests`, enter `holding`. If the validity has already ended, act as on `release`
        * instead.
        */
       Granted: (state, { request }, { isDue }) => {
@@ -254,7 +254,7 @@ export const pessimisticLockClientRules = (
         state.phase === "waiting" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
       /**
        * If holding, `request = requests`, and `extension` is above its own, cancel the timer of its own, and adopt the
-       * new one. If the new term has already ended, act as on `release` instead.
+       * new one. If the new validity has already ended, act as on `release` instead.
        */
       Extended: (state, { extension, request }, { isDue }) => {
         if (state.phase !== "holding" || request !== state.requests || extension <= state.extension) return ignore

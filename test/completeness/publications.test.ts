@@ -11,7 +11,7 @@ const WITHOUT_ADDRESS = [
 
 describe("the sources of the suites", () => {
   it("each have a link", () => {
-    const unlinked = suites.filter(({ source }) => !sourceMarkdown(source).includes("](http"))
+    const unlinked = suites.filter(({ source }) => source !== "" && !sourceMarkdown(source).includes("](http"))
     expect(unlinked.map(({ name }) => name), "add the address to docs/generator/publications.ts").toEqual([])
   })
 

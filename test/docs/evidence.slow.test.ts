@@ -30,7 +30,7 @@ describe("the evidence for a protocol", () => {
     [
       "raft-cluster",
       "three-terms-crash-two-candidates",
-      /^3 servers, 1 client; .*`preVote`, [^;]* off/,
+      /^3 servers, 1 client; .*`preVote`, [^;]* off; 2 candidates up to terms 3 and 1;/,
     ],
   ])("says the nodes, faults and non-default options of %s/%s", (name, configuration, words) => {
     const suite = suiteOf(name)

@@ -4,6 +4,7 @@
  */
 import { Effect } from "effect"
 import { describe, expect, it, vi } from "vitest"
+import { citedFor } from "../../docs/generator/evidence.ts"
 import { check } from "../../model-check/check/check.ts"
 import { companionSuites, suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
@@ -91,6 +92,19 @@ const named = (suiteName: string, bugName: string) => {
   const { bugs, suite } = subjects.find((one) => one.suite.name === suiteName)!
   return { suite, bug: bugs.find(({ name }) => name === bugName)!.bug! }
 }
+
+it.each([
+  ["replication/raft-cluster", "electionSafety", "vote-forgotten"],
+  ["lock/pessimistic-lock", "exclusive", "server-forgets"],
+  ["lock/pessimistic-lock", "exclusive", "released-by-name"],
+])("a configuration that the page of %s cites for %s exposes %s", (suiteName, property, bugName) => {
+  const { bug, suite } = named(suiteName, bugName)
+  const verdicts = citedFor(suite, property).map(({ configuration }) => {
+    const model = planted(configuration, bug)
+    return Effect.runSync(check({ ...model, properties: { [property]: model.properties[property] } })).verdict
+  })
+  expect(verdicts).toContain("violated")
+})
 
 describe("the search of Paxos with three ballots", () => {
   const { bug, suite } = named("consensus/single-decree-paxos", "lower-vote-taken")

@@ -16,28 +16,25 @@ export const roundRobinPage: ProtocolPage = {
     "The balancer keeps its servers, or *backends*, in a ring, with an *index* that says whose turn it is. A request goes to the next *candidate*: a server that is healthy and has a weight above 0. When servers join or leave, the rotation continues where it was.",
   surprise: "If the rotation restarts after every membership change, the first server does all the work.",
   promises:
-    "Only a candidate receives a request. In any series of consecutive requests, the counts of two servers that are candidates throughout differ by at most one, whatever happens to the others.",
+    "Each request goes to a candidate, if there is one. In any series of consecutive requests, the counts of two servers that are candidates throughout differ by at most one, whatever happens to the others.",
   assumes:
     "One balancer routes all requests, one at a time, does not restart, and knows which servers are healthy. Equal counts mean equal load only if requests cost about the same, and the servers are equally fast.",
   doesNotPromise:
     "A slow server receives as many requests as a fast one, and they queue up there. Weights above 0 are ignored. Servers that keep leaving and rejoining can take all requests from a stable one.",
   costs: "The list of servers and one index as state.",
   whyItWorks: [
-    "The index moves around the ring in one direction. It passes a server only by giving it a request, or because " +
-    "that server is not a candidate ([[takesTurns]]). Take two servers that stay candidates: between two requests " +
-    "to one, the index goes once around the ring, and so gives the other exactly one. They alternate, and their " +
-    "counts differ by at most one, wherever you start counting ([[sameRound]], [[evenly]]). A balancer that [always " +
-    "searches from the start of the list](bug:sabotage-first-healthy) loses this, and one that [does not " +
-    "skip](bug:sabotage-blind) sends requests to unhealthy servers ([[onlyHealthy]]).",
-    "The argument survives a change of membership if the remaining servers keep their order, and the index keeps " +
-    "its place among them ([[keepsTurn]]). That takes care, because the index is a position in a list that has " +
-    "changed. If it is [not adjusted for a removed server](bug:sabotage-leaves-gap), another loses its turn; if it " +
-    "is [reset](bug:restarts), the first gets two. The argument says nothing about how long a lap takes, so servers " +
-    "that [keep rejoining ahead of the index](bug:others-rejoin) can delay it forever.",
+    `The index moves around the ring in one direction. It passes a server only by giving it a request, or because that
+    server is not a candidate ([[takesTurns]]). If it [does not skip](bug:sabotage-blind), unhealthy servers get
+    requests ([[onlyHealthy]]).`,
+    `Take two servers that stay candidates. Between two requests to one, the index goes once around the ring, and so
+    gives the other exactly one. Their counts differ by at most one, wherever you start counting ([[sameRound]],
+    [[evenly]]), unless the balancer [always searches from the start](bug:sabotage-first-healthy).`,
+    `This survives a change of membership if the remaining servers keep their order, and the index keeps its place
+    among them ([[keepsTurn]]). If it is [not adjusted for a removed server](bug:sabotage-leaves-gap), another loses
+    its turn; if it is [reset](bug:restarts), the first gets two.`,
+    `Nothing limits how long a lap takes, so servers that [keep rejoining ahead of the index](bug:others-rejoin) can
+    delay it forever.`,
   ],
-  departures:
-    "Kleinrock analyses jobs that take turns on one processor. Here servers take turns, and the rules for health " +
-    "and membership are ours.",
   proved: {
     onlyHealthy: { limit: "The proof keeps the list of servers fixed, and has only the weights 0 and 1." },
     evenly: {
@@ -46,12 +43,21 @@ export const roundRobinPage: ProtocolPage = {
   },
   good: {
     configuration: "stable",
-    title: "A run with stable servers",
+    title: "The index goes around the ring",
     reaches: (s) => s.balancer.next === 0 && s.load.b3 === 1,
   },
   state: {
     "is next": ({ balancer: { members, next } }, backend) => members[next % members.length] === backend ? "yes" : "–",
     "active requests": ({ load }, backend) => String(load[backend]),
+  },
+  picture: {
+    caption: "The balancer's ring, in which ▶ is the index.",
+    cells: ({ balancer: { members, next }, status }) => ({
+      index: String(next),
+      ring: members.map((backend: string, at: number) =>
+        `${at === next ? "▶" : " "} ${backend}${status?.[backend] === "unhealthy" ? " unhealthy" : ""}`
+      ),
+    }),
   },
   claims: {
     ...balancerStyle.claims,
@@ -87,7 +93,7 @@ export const roundRobinPage: ProtocolPage = {
         why:
           "A rejoining server is appended to the list. If two keep doing so, the index never reaches the end, and never returns to the first server.",
         end: "The cycle repeats, and b1 receives no more requests.",
-        helps: "Reinsert servers at their old position, or select the least loaded server.",
+        helps: "Reinsert servers at their old position.",
         troubles: ["A backend gets no traffic"],
       },
     },

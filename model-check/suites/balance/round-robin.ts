@@ -45,7 +45,8 @@ export const roundRobinSuite: Suite = suite({
   page: roundRobinPage,
   aliases: ["round-robin"],
   description: "Round robin, while backends join, leave, become unhealthy and crash with active requests",
-  source: "Kleinrock, Analysis of a time-shared processor (1964)",
+  // The algorithm is folklore.
+  source: "",
   constants,
   pairwise: backendEvents,
   // dprint-ignore

@@ -5,7 +5,7 @@
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { isClient } from "../client-name.ts"
-import { isChanged, isSent } from "../step-effects.ts"
+import { isChanged, isSent, ticksLeft } from "../step-effects.ts"
 
 /** The page of the pessimistic lock. */
 export const pessimisticLockPage: ProtocolPage = {
@@ -15,34 +15,34 @@ export const pessimisticLockPage: ProtocolPage = {
   purpose:
     "A distributed lock with a lease on a single server, such as Redis: one client holds it at a time, and it expires if that client crashes.",
   idea:
-    "The server grants the lock for a limited time, a *lease*, to an *owner token*: the client's name and the number of its request. Only that token can extend or release it. The client relies on the lock for a shorter time, its *term*, which it counts on its own clock from sending the request. It acts only on a response to its current request, within that term, and so stops before the lease expires.",
+    "The server grants the lock for a limited time, a *lease*, to an *owner token*: the client's name and the number of its request. Only that token can extend or release it.\n\n" +
+    "The client relies on the lock for a shorter time, its *validity* (`term` in the code), which it counts on its own clock from sending the request. So it stops before the lease expires.",
   surprise: "A paused client does not notice that its lease has expired.",
   promises:
-    "At most one client believes that it holds the lock. Only the owner releases or extends it. Once the owner stops extending it, the lock becomes free, even if that owner has crashed. Messages may be delayed, lost or duplicated.",
+    "At most one client believes that it holds the lock. A free lock is granted on request. Only the owner releases or extends it. Once the owner stops extending it, even by crashing, the lock becomes free. Messages may be delayed, lost or duplicated.",
   assumes:
-    "No client is paused while it holds the lock. The server persists the owner, and eventually stays up. Each client persists its request number. Clock drift and timer delays are bounded, and the lease outlasts the term by the margin that {@link minLease} computes.",
+    "No client is paused while it holds the lock. The server persists the owner, and eventually stays up. Each client persists its request number. Clock drift and timer delays are bounded, and the lease outlasts the validity by the margin that {@link minLease} computes.",
   doesNotPromise:
     "A paused holder still believes in its lock after the lease has expired. The resource is not protected, since a holder's request to it can arrive late. There is no queue, so a client can starve.",
   costs: "2 messages each to acquire, extend and release the lock.",
   whyItWorks: [
-    "The server records one owner at a time, so it is enough that a client which believes that it holds the lock is " +
-    "that owner ([[holdersOwn]]). The client starts its term before it sends its request, and the server starts the " +
-    "lease only when the request arrives ([[termsStartFirst]]). However slow the messages are, the term starts " +
-    "first; if it is also shorter, it ends first ([[grantsAreCovered]]). A client that [counts from the " +
-    "response](bug:sabotage-counts-from-answer) loses this order. The two clocks need not agree on the time, but " +
-    "they may run at different rates, so the lease needs a margin. Without skew or jumps, the condition is `lease > " +
-    "rate.max × ⌈(term + late) / rate.min⌉`, where a clock advances by between `rate.min` and `rate.max` in each " +
-    "tick, and timers fire up to `late` ticks late. [A lease that only equals this bound](bug:margin-too-small-2) " +
-    "allows two holders. An extension repeats the argument, so the client [must not rely on it before it is " +
-    "confirmed](bug:sabotage-hasty-extension).",
-    "Nothing may end the lease early either. A release can arrive long after its lease has expired, so the server " +
-    "checks both the client's name ([[onlyTheOwnerReleases]]) and the request number ([[serverDuties]]); [the name " +
-    "alone](bug:sabotage-released-by-name) would let an old release free that client's new lock. For the same " +
-    "reason, a client accepts only the grant of its current request, and [never reuses a " +
-    "number](bug:sabotage-lives-share-token) ([[numbersAreUsed]]). A restarted server [must remember the " +
-    "owner](bug:sabotage-server-forgets), and gives it a whole new lease, which errs on the safe side. Together, " +
-    "these rules give mutual exclusion ([[exclusive]]). Only the owner or a restart of the server prolongs a lease " +
-    "([[serverDuties]]), so a crashed owner cannot [keep the lock forever](bug:sabotage-no-lease) ([[becomesFree]]).",
+    `The server records one owner at a time, so it is enough that a client which believes that it holds the lock is
+    that owner ([[holdersOwn]]).`,
+    `The validity starts before the request is sent, and the lease only when it arrives ([[termsStartFirst]]). So the
+    shorter validity ends first, however slow the messages are ([[grantsAreCovered]]), unless the client [counts from
+    the response](bug:sabotage-counts-from-answer). An extension repeats the argument, unless the client [relies on it
+    before it is confirmed](bug:sabotage-hasty-extension).`,
+    `The lease also needs a margin. Suppose that the validity is 1,000 ms, the client's timer can fire 50 ms late, and
+    the server's clock can run 10% faster. Then the lease must exceed 1,050 × 1.1 = 1,155 ms. One that [only equals
+    this bound](bug:margin-too-small-2) allows two holders.`,
+    `Nothing may end the lease early. A release can arrive late, so the server checks both the client's name
+    ([[onlyTheOwnerReleases]]) and the request number ([[serverDuties]]). With [the name
+    alone](bug:sabotage-released-by-name), an old release would free that client's new lock. Likewise, a client
+    accepts only the grant of its current request, and must not [reuse a number](bug:sabotage-lives-share-token)
+    ([[numbersAreUsed]]).`,
+    `A restarted server must not [forget the owner](bug:sabotage-server-forgets), and gives it a whole new lease.
+    Together, these rules give mutual exclusion ([[exclusive]]). Only the owner or such a restart prolongs a lease, so
+    a crashed owner cannot [keep the lock forever](bug:sabotage-no-lease) ([[becomesFree]]).`,
   ],
   departures:
     "Redis uses a random value as the owner token, and its client subtracts two timestamps. Ours numbers its " +
@@ -50,7 +50,13 @@ export const pessimisticLockPage: ProtocolPage = {
   proved: {
     exclusive: { limit: "The proof assumes a sufficient margin, and does not show that `minLease` gives one." },
   },
-  evidence: { properties: { exclusive: "clocks-run-apart-2", becomesFree: "client-stops-2" } },
+  // The row with the most faults has no second request, no extension and no drift.
+  evidence: {
+    properties: {
+      exclusive: ["clocks-run-apart-2", "client-crashes-2", "server-crashes-2"],
+      becomesFree: ["client-crashes-2"],
+    },
+  },
   fields: ["request", "extension"],
   good: {
     configuration: "extended-2",
@@ -66,6 +72,21 @@ export const pessimisticLockPage: ProtocolPage = {
   state: {
     process: (s, process) => s.status[process] ?? "up",
     lock: (s, process) => isClient(process) ? s.phase[process] : s.state.server.owner ?? "free",
+  },
+  picture: {
+    caption: "The ticks that are left of each client's validity, and of the lease.",
+    cells: (s) => {
+      const timed = (what: string, process: string): string => {
+        const left = ticksLeft(s, process)
+        return left === undefined ? what : `${what}: ${left}`
+      }
+      const { owner } = s.state.server
+      return {
+        c1: timed(s.phase.c1, "c1"),
+        server: timed(owner === null ? "free" : `lease of ${owner}`, "server"),
+        c2: timed(s.phase.c2, "c2"),
+      }
+    },
   },
   words: {
     start: "The lock is free.",
@@ -93,7 +114,9 @@ export const pessimisticLockPage: ProtocolPage = {
       if (timer === "expire") return isChanged(step, "owner") ? "The lease expires. The lock is free." : undefined
       if (isSent(step, "Extend")) return `${process} requests an extension.`
       if (!isChanged(step, "phase")) return undefined
-      return `The term of ${process} ends, and it stops${step.before.phase[process] === "waiting" ? " waiting" : ""}.`
+      return `The validity of ${process} ends, and it stops${
+        step.before.phase[process] === "waiting" ? " waiting" : ""
+      }.`
     },
     tick: "Time passes.",
     pause: ({ process }) => `${process} is paused.`,
@@ -126,7 +149,7 @@ export const pessimisticLockPage: ProtocolPage = {
         why:
           "The holder never releases the lock. The server frees it when the lease expires, and can then grant it again.",
         end: "c2 holds the lock, although c1 never released it.",
-        settings: "The term is 1 tick, and the lease is 2.",
+        settings: "The validity is 1 tick, and the lease is 2.",
         reaches: ({ phase, status }) => status.c1 === "stopped" && phase.c1 === "holding" && phase.c2 === "holding",
       },
     },
@@ -137,7 +160,7 @@ export const pessimisticLockPage: ProtocolPage = {
         why:
           "The lease expires during the pause. The client cannot check its clock, and another client acquires the lock.",
         end: "Both clients believe that they hold the lock.",
-        settings: "The term is 1 tick, and the lease is 2.",
+        settings: "The validity is 1 tick, and the lease is 2.",
         helps: "Make the resource reject the old holder, using a [lease with a fencing token](lock/fenced-lease).",
         troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
       },
@@ -147,7 +170,7 @@ export const pessimisticLockPage: ProtocolPage = {
         id: "no-margin",
         title: "A lease without a margin leaves two lock holders",
         why:
-          "The lease and the term end in the same tick, so the server can grant the lock again before the holder's timer fires.",
+          "The lease and the validity end in the same tick, so the server can grant the lock again before the holder's timer fires.",
         end: "Both clients believe that they hold the lock.",
         rule: "Make the lease at least `minLease(term, clock)`.",
         troubles: ["Two clients hold the lock"],
@@ -165,7 +188,7 @@ export const pessimisticLockPage: ProtocolPage = {
     },
   },
   next: {
-    "lock/fenced-lease": "safe under pauses, if the resource can check a token",
+    "lock/fenced-lease": "protects the resource under pauses, if it checks a token",
     "lock/optimistic-lock": "needs no lease, but a client may have to redo its work",
   },
 }

@@ -32,11 +32,13 @@ export const failoverPage: ProtocolPage = {
   purpose:
     "Automatic failover and manual switchover: a replica replaces the primary without losing an acknowledged write.",
   idea:
-    "A *view* is a numbered list of the servers that currently run the service, its *members*. The first is the *primary*, which executes each request, copies it to the other members, its *replicas*, and responds when all have confirmed. A *manager*, in practice replicated by consensus, keeps the current view. A server that suspects another of having failed asks the manager for the next view, with itself as the primary and without the suspect. Only the first request that names the current view wins, and a server confirms nothing from an earlier view than its own. The new primary sends its replicas its *state*: the data, and each client's last result. Clients then retry, and a request that was already executed only gets that result. In a *switchover*, an operator promotes a replica that has the state, although nothing has failed.",
+    "A *view* is a numbered list of the servers that run the service, its *members*. The first is the *primary*, which executes each request, copies it to the other members, its *replicas*, and responds when all have confirmed. A server confirms nothing from an earlier view than its own.\n\n" +
+    "A *manager*, in practice replicated by consensus, keeps the current view. A server that suspects another of having failed asks it for the next view, with itself as the primary and without the suspect. The first server to name the current view wins. In a *switchover*, an operator promotes a replica instead.\n\n" +
+    "The new primary sends its replicas its *state*: the data, and each client's last result. Clients then retry, and a request that was already executed only gets that result.",
   surprise:
     "A wrong suspicion costs a copy of the data until the suspect has rejoined, so two servers do not survive one together with a crash.",
   promises:
-    "The service is linearizable, and executes each request at most once, even if a server is wrongly suspected. No acknowledged write is lost as long as some member of the latest view stays up with the state.",
+    "The service is linearizable, and executes each request at most once, even if a server is wrongly suspected. While some member of the latest view stays up with the state, no acknowledged write is lost, and requests complete once the view is stable.",
   assumes:
     "Operations are deterministic, and no process lies. Every process persists its view. A client sends one request at a time, and persists its sequence numbers. The manager restarts after a crash. Channels are FIFO, and deliver a message exactly once if its sender stays up.",
   doesNotPromise:
@@ -44,24 +46,23 @@ export const failoverPage: ProtocolPage = {
   costs:
     "With n servers, each request takes 2n messages, reads included. A wrong suspicion costs a view change, as a real failure does.",
   whyItWorks: [
-    "The protocol needs no majority, because every request waits for every member. The manager alone numbers the " +
-    "views, and gives each one primary ([[onePrimary]]); a [replica that promotes " +
-    "itself](bug:sabotage-self-promoted) would make two. The primary responds only when all its replicas have " +
-    "confirmed ([[allHeld]]), and it [may not drop a silent one](bug:isolated-primary-answers) until the manager " +
-    "has. So every member that has a state has every acknowledged request ([[membersHaveAcknowledged]]), and any of " +
-    "them can take over. The next primary is such a member. A server that asks to lead must name the current view, " +
-    "or [one that was excluded could return with old data](bug:stale-primary-wins) ([[isSuccessor]]), and a " +
-    "switchover [must not choose a server that is still empty](bug:moved-to-empty) ([[leadsWithState]]). The new " +
-    "primary starts its view by sending its own state to all replicas ([[primariesSupply]]). By induction over the " +
-    "views, no acknowledged request is lost ([[keepsAcknowledged]]).",
-    "A suspicion may be wrong, so an old primary may still be running, unaware of the new view. It is harmless, " +
-    "because its successor was one of its replicas, and confirms nothing from an earlier view ([[replicaDuties]]). " +
-    "The old primary therefore cannot acknowledge a request that the new one lacks ([[gapsAreSafe]]), as it could " +
-    "if [replicas ignored view numbers](bug:not-fenced). Reads are confirmed like writes, so it cannot return a " +
-    "stale value either. A client retries in each new view under the same sequence number, and the state includes " +
-    "each client's last result, so a retry is [not executed again](bug:sabotage-no-deduplication) ([[once]]). All " +
-    "acknowledged requests thus form one sequence, in which each takes its place before its client gets the " +
-    "response ([[linearizable]]).",
+    `**Within a view,** the protocol needs no majority, because every request waits for every member. The primary
+    responds only when all its replicas have confirmed ([[allHeld]]), and may not [drop a silent
+    one](bug:isolated-primary-answers) until the manager has. So every member with a state has every acknowledged
+    request ([[membersHaveAcknowledged]]).`,
+    `**In a view change,** the manager gives each view one primary ([[onePrimary]]); a replica that [promotes
+    itself](bug:sabotage-self-promoted) would make two. A server that asks to lead must name the current view, or [an
+    excluded one could return with old data](bug:stale-primary-wins) ([[isSuccessor]]). A switchover must not [choose
+    an empty server](bug:moved-to-empty) ([[leadsWithState]]).`,
+    `So the new primary is a member with a state, which it sends to all its replicas ([[primariesSupply]]). By
+    induction over the views, no acknowledged request is lost ([[keepsAcknowledged]]).`,
+    `A wrongly suspected primary may still be running. Its successor was one of its replicas, and confirms nothing
+    from an earlier view ([[replicaDuties]]). So it cannot acknowledge a request that the successor lacks
+    ([[gapsAreSafe]]), unless [replicas ignore view numbers](bug:not-fenced). Reads are confirmed like writes, so it
+    cannot return a stale value either.`,
+    `A client retries in each new view under the same sequence number, and the state includes its last result, so a
+    retry is not [executed again](bug:sabotage-no-deduplication) ([[once]]). All acknowledged requests thus form one
+    sequence, in which each takes its place before its response ([[linearizable]]).`,
   ],
   departures:
     "In PacificA, the primary serves reads alone under a lease, and the log is on disk. Ours confirms reads with " +
@@ -72,8 +73,9 @@ export const failoverPage: ProtocolPage = {
       limit: "The proof leaves out chunked transfers, session expiry, and servers outside the first view.",
     },
   },
-  // The row with the most faults has a single request, whose history is always linearizable.
-  evidence: { properties: { linearizable: "only-slow" } },
+  // The row with the most faults has a single request, whose history is always linearizable. Only a counter shows
+  // that a request has run twice.
+  evidence: { properties: { linearizable: ["only-slow", "counter-stops"] } },
   fields: ["view", "without", "server", "to"],
   arrows: {
     NewView: ({ view }) => describeView(view),
@@ -101,6 +103,16 @@ export const failoverPage: ProtocolPage = {
       isServer(process)
         ? String(s.state[process].sessions === null ? "–" : s.state[process].sessions.object ?? "empty")
         : "–",
+  },
+  picture: {
+    caption: "Each server's view, and then its value.",
+    cells: (s) =>
+      Object.fromEntries(
+        Object.keys(s.state).filter(isServer).map((server) => {
+          const { sessions, view } = s.state[server]
+          return [server, [describeView(view), ...sessions === null ? [] : [String(sessions.object ?? "empty")]]]
+        }),
+      ),
   },
   words: {
     start: "s1 is the primary of view 1.",
@@ -170,7 +182,7 @@ export const failoverPage: ProtocolPage = {
     keepsAcknowledged:
       "some running server has every acknowledged request, and so does the latest view's primary once it has taken over",
     mayTakeOver: "every running member that has reported a state, and still has one, has every acknowledged request",
-    isSuccessor: "a server is not promoted if a running primary has excluded it in a view newer than its own",
+    isSuccessor: "a server that has missed its own exclusion is not promoted",
     leadsWithState: "no server acts as the primary with an empty state",
     undisturbed: "there is no failover while all servers are up",
     regainsCopies: "every running server ends up with the state",
@@ -209,10 +221,10 @@ export const failoverPage: ProtocolPage = {
         id: "manual-failover",
         title: "A manual failover loses a write",
         why:
-          "The old primary does not know about the switchover yet, and acknowledges a write that it has not replicated.",
+          "The old primary does not know about the switchover yet, and acknowledges a write that it has not replicated. " +
+          `Redis Sentinel does not hand over either: ${report("redis/redis", 6062)}.`,
         end: "s2 is the primary and lacks the write that was acknowledged to c1.",
         rule: "Stop the old primary and let it hand over first, or replicate synchronously.",
-        helps: `The \`FAILOVER\` command of Redis hands over, but Sentinel does not: ${report("redis/redis", 6062)}.`,
         troubles: ["Acknowledged writes are lost"],
       },
     },

@@ -27,7 +27,8 @@ export const raftReadsPage: ProtocolPage = {
   whyItWorks: [
     `A read is correct if the leader has applied every write that completed before the read started. A leader knows the
     writes of earlier terms to be committed once it has committed an entry of its own ([[readsAreCurrent]]), so it
-    [must wait for that](bug:sabotage-reads-early). Writes of a later term need a later leader, which a majority must have
+    [must wait for that](bug:sabotage-reads-early).`,
+    `Writes of a later term need a later leader, which a majority must have
     elected. If a majority confirms the leader's term after the read has arrived, there was no such leader when the read
     started ([[linearizable]]). A leader that [skips this round](bug:sabotage-reads-alone) can return a stale value.`,
     `With a lease, a follower that confirms also refuses to vote for a whole election timeout ([[promisesWhatItConfirms]],

@@ -78,18 +78,22 @@ export const pessimisticLockExclusionProof: Proof = proof(
         const { ends: { expire }, owner, time } = s.state("server")
         return expire === null ? owner === null : expire <= time + lease
       }),
-      clientsWait: lemma("A client has the timers of its current and its requested term.", (s) =>
-        clients.every((c) => {
-          const state = s.state(c)
-          const { asked, ends, extension, phase, time } = state
-          if (phase !== "holding") {
-            return extension === 0 && asked === 0 &&
-              (phase === "idle" || (phase === "waiting" && hasStarted(ends.even, time)))
-          }
-          const [current, requested] = [endOf(state, extension), endOf(state, asked)]
-          return extension >= 0 && (asked === extension || asked === extension + 1) &&
-            current !== null && time <= current + margin && hasStarted(requested, time)
-        }), { uses: ["numbersAreUsed"] }),
+      clientsWait: lemma(
+        "A client has the timers of its current and its requested validity.",
+        (s) =>
+          clients.every((c) => {
+            const state = s.state(c)
+            const { asked, ends, extension, phase, time } = state
+            if (phase !== "holding") {
+              return extension === 0 && asked === 0 &&
+                (phase === "idle" || (phase === "waiting" && hasStarted(ends.even, time)))
+            }
+            const [current, requested] = [endOf(state, extension), endOf(state, asked)]
+            return extension >= 0 && (asked === extension || asked === extension + 1) &&
+              current !== null && time <= current + margin && hasStarted(requested, time)
+          }),
+        { uses: ["numbersAreUsed"] },
+      ),
       numbersAreUsed: lemma("No message has a number that its client has not used yet.", (s) =>
         clients.every((c) => {
           const { asked, phase, requests } = s.state(c)
@@ -105,7 +109,7 @@ export const pessimisticLockExclusionProof: Proof = proof(
               request < requests || (request === requests && phase === "idle")
             )
         }), { usesLocally: ["clientsWait"] }),
-      termsStartFirst: lemma("A term starts before its request is sent.", (s) =>
+      termsStartFirst: lemma("A validity starts before its request is sent.", (s) =>
         clients.every((c) => {
           const state = s.state(c)
           const { asked, ends, extension, phase, requests } = state
@@ -116,22 +120,26 @@ export const pessimisticLockExclusionProof: Proof = proof(
             hasStarted(endOf(state, asked), sent.sentAt)
           )
         }), { uses: ["clientsWait", "numbersAreUsed"] }),
-      grantsAreCovered: lemma("The server's lease covers each term that it has granted.", (s) =>
-        clients.every((c) => {
-          const state = s.state(c)
-          const { asked, ends, extension, phase, requests } = state
-          if (phase === "idle") return true
-          if (phase === "waiting") {
-            const { owner, request } = s.state("server")
-            const isGranted = (owner === c && request === requests) ||
-              s.sent("Granted", { to: c }).some((sent) => sent.request === requests)
-            return !isGranted || isCovered(s, c, ends.even)
-          }
-          return isCovered(s, c, endOf(state, extension)) &&
-            s.sent("Extended", { to: c }).every((sent) =>
-              sent.request !== requests || sent.extension <= extension || isCovered(s, c, endOf(state, asked))
-            )
-        }), { uses: ["serverExpires", "clientsWait", "numbersAreUsed", "termsStartFirst"] }),
+      grantsAreCovered: lemma(
+        "The server's lease covers each validity that it has granted.",
+        (s) =>
+          clients.every((c) => {
+            const state = s.state(c)
+            const { asked, ends, extension, phase, requests } = state
+            if (phase === "idle") return true
+            if (phase === "waiting") {
+              const { owner, request } = s.state("server")
+              const isGranted = (owner === c && request === requests) ||
+                s.sent("Granted", { to: c }).some((sent) => sent.request === requests)
+              return !isGranted || isCovered(s, c, ends.even)
+            }
+            return isCovered(s, c, endOf(state, extension)) &&
+              s.sent("Extended", { to: c }).every((sent) =>
+                sent.request !== requests || sent.extension <= extension || isCovered(s, c, endOf(state, asked))
+              )
+          }),
+        { uses: ["serverExpires", "clientsWait", "numbersAreUsed", "termsStartFirst"] },
+      ),
     }
   },
 )

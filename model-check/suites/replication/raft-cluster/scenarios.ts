@@ -39,14 +39,14 @@ const electingWhen = (assumption: string, may: (s: any, server: string) => boole
   )
 
 /** Pre-vote and check-quorum retry forever, so their timeouts must be long for the channels to be finite. */
-export const longTimeouts = electingWhen("", () => true)
+export const longTimeouts = electingWhen(", so elections do not overlap", () => true)
 
 /** No leader is deposed by a timeout. Runs then end, so their terminal states can be checked for progress. */
 export const stableLeaders = (model: AnyModel): AnyModel =>
   withTiming(
     lazyHeartbeats(model),
     "stable leaders",
-    "election timers fire only when no message is in flight and no server leads",
+    "election timers fire only when no message is in flight and no server leads, so elections do not overlap",
     (s, { timer }) =>
       timer !== "election" || (isQuiet(s) && !Object.values<any>(s.state).some(({ role }) => role?._tag === "Leader")),
   )
