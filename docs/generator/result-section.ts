@@ -143,6 +143,6 @@ export const resultSection = (subject: Subject): Section | undefined =>
     ...fastChecked(subject),
     ...Object.keys(FAILURE_KINDS).flatMap((kind) => violated(subject, kind as FailureKind)),
     ...assumptions(subject),
-    `<p class="after">These are the results that the suite expects. To confirm them, run this in a checkout of Touchstone, or in a project that has <a href="../guides/getting-started.html">installed it</a>:</p>`,
+    `<p class="after">The suite expects these results. To confirm them, run this in a checkout of Touchstone, or in a project that has <a href="../guides/getting-started.html">installed it</a>:</p>`,
     codeMarkup(`npx --no-install touchstone check ${subject.name}`, "sh"),
   )
