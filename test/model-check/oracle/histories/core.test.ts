@@ -102,7 +102,7 @@ describe("the core of conflicting results", () => {
       { process: "a", _tag: "Ok", result: { _tag: "AppendOk", offset: 0 } },
     ])
     expect(explain(violationOf(appendLog(), history))).toMatch(
-      /None of these can come next:\n {2}a {2}Append 3 → 0, but expected 1$/,
+      /None of these can come next:\n {2}a {2}Append 3 → 0, but expected 2$/,
     )
   })
 })
