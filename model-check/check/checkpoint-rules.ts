@@ -15,8 +15,8 @@ import {
   safetyFolderIn,
   SET_ASIDE,
 } from "../engine/checkpoint/checkpoint-folder.ts"
+import { hasPairedNames } from "../engine/checkpoint/paired-names.ts"
 import { modelUnder, SEARCHED_AGAIN } from "../engine/checkpoint/stored-rules.ts"
-import { hasTiedStates } from "../engine/checkpoint/tied-states.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { Remark } from "../engine/report.ts"
 import { AUDITED } from "../engine/thresholds.ts"
@@ -62,7 +62,7 @@ export const rulesOf = (model: AnyModel, options: CheckOptions, audited = AUDITE
     hadAnyCheckpoint: () => hadAnyCheckpoint(folder),
     headers: () => ({ full: latestHeaders(folder), safety: latestHeaders(safetyFolderIn(folder)) }),
     passesAudit,
-    hasTiedStates: (phase) => hasTiedStates(modelUnder(phase.model, phase.rules), engineOptions(options)),
+    hasPairedNames: (phase) => hasPairedNames(modelUnder(phase.model, phase.rules), engineOptions(options)),
   })
 }
 

@@ -5,7 +5,9 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
+import { rulesOf } from "../../model-check/check/checkpoint-rules.ts"
 import { SET_ASIDE } from "../../model-check/engine/checkpoint/checkpoint-folder.ts"
+import { CURRENT, SEARCHED_AGAIN } from "../../model-check/engine/checkpoint/stored-rules.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import { releaseReservedMemory } from "../model-check/engine/checkpoint/reserved-memory.ts"
 import { runnersInMemory } from "../model-check/engine/cluster/runners-in-memory.ts"
@@ -14,6 +16,8 @@ import { releasedProject } from "./project.ts"
 afterAll(releaseReservedMemory)
 
 const project = releasedProject("0.18.0")
+/** A copy that no test resumes. */
+const releasedFiles = releasedProject("0.18.0")
 const models = await import(pathToFileURL(join(project, "symmetric-names.mjs")).href)
 
 describe.each([{ of: "one process", suffixes: [""] }, { of: "a cluster", suffixes: ["-1", "-2"] }])(
@@ -57,3 +61,14 @@ describe.each([{ of: "one process", suffixes: [""] }, { of: "a cluster", suffixe
     })
   },
 )
+
+it("resumes a checkpoint with pairs of names only if its audit covers all states", () => {
+  const rules = (model: string, name: string, audited?: number) => {
+    const checkpoint = { folder: join(releasedFiles, "checkpoints", name) }
+    return rulesOf(models[model], { checkpoint, memory: process.memoryUsage.rss() + 2 ** 28 }, audited)
+  }
+  // This search stopped at depth 2, before the first state whose fingerprint has changed.
+  expect(rules("paired", "paired-early")).toBe(CURRENT)
+  expect(rules("paired", "paired-early", 1)).toBe(SEARCHED_AGAIN)
+  expect(rules("single", "single", 1)).toBe(CURRENT)
+})

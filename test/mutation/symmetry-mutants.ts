@@ -128,8 +128,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: ties between names are not broken",
     file: ORBITS,
-    from: "this.hadTies = this.#targetCell() !== undefined",
-    to: "this.hadTies = false",
+    from: "if (this.#targetCell() === undefined) this.#visitLeaf()",
+    to: "if (words.length > 0) this.#visitLeaf()",
   },
   {
     name: "symmetry: only one of the tied names is tried first",

@@ -1,6 +1,6 @@
 /**
- * Release 0.19.0 changed the fingerprints of the orbits in which names stay tied after sorting (`orbits.ts`). An audit
- * shows whether a checkpoint has such an orbit. A runner cannot audit its part alone, so it asks the model instead.
+ * Release 0.19.0 changed the fingerprints of the orbits in which names stay tied after sorting (`orbits.ts`). Such
+ * orbits may be too rare for a sample to show them. But they need a field with two names, which a short search finds.
  *
  * @module
  */
@@ -11,16 +11,16 @@ import { ExplicitSearch } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
-import { Orbits } from "../reduce/orbits.ts"
+import { NameOccurrences } from "../reduce/name-occurrences.ts"
 import { AUDITED } from "../thresholds.ts"
 
 /** The last release with other fingerprints for those orbits. */
 export const EARLIER_ORBITS = "0.18.0"
 
-/** Whether names stay tied in one of a symmetric model's first states. All runners get the same result. */
-export const hasTiedStates = (model: AnyModel, { seed = 0, symmetry }: SearchOptions): boolean => {
-  let orbits: Orbits | undefined
-  let isTied = false
+/** Whether a field has two names in one of a symmetric model's first states. All runners get the same result. */
+export const hasPairedNames = (model: AnyModel, { seed = 0, symmetry }: SearchOptions): boolean => {
+  let occurrences: NameOccurrences | undefined
+  let hasPair = false
   const visited: typeof inMemory.visited = (layout, ...settings) => {
     const set = inMemory.visited(layout, ...settings)
     return {
@@ -29,11 +29,11 @@ export const hasTiedStates = (model: AnyModel, { seed = 0, symmetry }: SearchOpt
       },
       insert: (batch, vector) => {
         set.insert(batch, vector)
-        orbits ??= new Orbits(FactPermutation.of(layout, search.exploration.names!))
-        for (let index = 0; index < batch.count && !isTied; index++) {
+        occurrences ??= new NameOccurrences(FactPermutation.of(layout, search.exploration.names!))
+        for (let index = 0; index < batch.count && !hasPair; index++) {
           if (batch.found[index] !== FRESH) continue
-          orbits.find(vector(index), 0, 0)
-          isTied = orbits.hadTies
+          occurrences.load(vector(index))
+          hasPair = occurrences.all().some(({ names }) => names.length > 1)
         }
       },
     }
@@ -46,5 +46,5 @@ export const hasTiedStates = (model: AnyModel, { seed = 0, symmetry }: SearchOpt
     // The check itself meets this error again, and reports it.
     if (!isModelError(error)) throw error
   }
-  return isTied
+  return hasPair
 }
