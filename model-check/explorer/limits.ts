@@ -22,7 +22,7 @@ export interface Limits {
 export const sizesOf = (suite: Pick<Suite, "constants"> | undefined, used: ConstantsOf): ReadonlyArray<string> =>
   Object.entries(suite?.constants ?? {}).flatMap(([name, { description }]) =>
     [used[name]].flat().some((value) => typeof value === "number" && value !== 0)
-      ? [`${name} = ${String(used[name])}: ${description}`]
+      ? [`${name} = ${String(used[name])}${description === name ? "" : `: ${description}`}`]
       : []
   )
 

@@ -41,6 +41,8 @@ const CONTROLS = `
 main > header, #setup, #find { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center }
 #setup { margin-bottom: 1rem; padding-bottom: 1rem; border-bottom: 1px solid var(--line) }
 #setup label { margin-right: .5rem; white-space: nowrap }
+#constants { display: contents }
+#constants input { padding-inline: .4rem; field-sizing: content; min-width: 2.25rem }
 #setup a { color: var(--link) }
 #verdict { max-height: 50vh; overflow: auto }
 #verdict:empty, #story:empty { display: none }
@@ -69,7 +71,7 @@ const PANELS = `
 #trace .trace > svg { position: sticky; top: 0; z-index: 1; background: var(--stone) }
 .choice { display: block; width: 100%; margin-bottom: .5rem; text-align: left; overflow-wrap: anywhere }
 .choice.fault { border-left: 4px solid var(--bad) }
-#limits { padding-left: 1rem; list-style: disc; font-size: .9rem }`
+.limit { margin-left: 1rem; list-style: disc; font-size: .9rem }`
 
 const STATE = `
 #summary { overflow-x: auto }

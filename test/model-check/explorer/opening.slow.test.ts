@@ -47,11 +47,12 @@ describe.each(Object.keys(CORE_PROTOCOLS))("the opening of %s", (name) => {
 
 describe("a learner who crashes the leader", () => {
   it.each([
-    ["replication/raft-cluster", "crash(s1)", `s2.role === "Leader" && s2.term === 2`],
-    ["consensus/multi-paxos", "stop(s1)", `s2.role === "leader"`],
-    ["replication/failover", "stop(s1)", `s2.view === "2: s2"`],
-  ])("of %s sees that it is down, and that another takes over", async (name, fault, successor) => {
+    ["replication/raft-cluster", "crash(s1)", `s1.role === "Leader"`, `s2.role === "Leader" && s2.term === 2`],
+    ["consensus/multi-paxos", "stop(s1)", `s1.role === "leader"`, `s2.role === "leader"`],
+    ["replication/failover", "stop(s1)", `s1.view === "1: s1, s2"`, `s2.view === "2: s2"`],
+  ])("of %s sees that it is down, and that another takes over", async (name, fault, leader, successor) => {
     const { explorer, find, way } = await opened(name)
+    expect(await find(leader)).toEqual({ way })
     const { lost, summary } = explorer.sceneAt([...way, fault])
     expect(lost).toBeUndefined()
     const row = summary.find(({ title }) => /^s1 \((down|stopped)\)$/.test(title))!
