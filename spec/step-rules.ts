@@ -4,8 +4,10 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Record, Schema } from "effect"
 import { ghost, type GhostStep, type Language, type Properties, type RecordOf } from "../src/index.ts"
+import type { AnyState } from "../src/model/actions/action.ts"
+import { ownState } from "./monitor.ts"
 
 /** Named predicates on the steps of a process with state `S`. */
 export type Rules<S> = { readonly [rule: string]: (step: GhostStep<S>) => boolean }
@@ -15,13 +17,21 @@ const Broken = Schema.Array(Schema.String)
 /** The variable that these properties read: the rules that each process has broken. */
 export type StepRuleVariables = { readonly conduct: RecordOf<string, typeof Broken> }
 
+/** A step without the record of a monitor, which a rule would take for a change of the state. */
+const ownStep = ({ before, event, reaction }: GhostStep<any>): GhostStep<any> => ({
+  before: ownState(before),
+  event,
+  reaction: { ...reaction, state: ownState(reaction.state) },
+})
+
 /** A ghost that records the rules that each of these processes has violated. It must be registered as `conduct`. */
 export const ruleViolations = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
   ghost({
     of,
     schema: Broken,
     initial: [],
-    next: (broken, step: GhostStep<S>) => {
+    next: (broken, given: GhostStep<S>) => {
+      const step: GhostStep<S> = ownStep(given)
       if (Object.values(rules).every((holds) => holds(step))) return broken
       const after = Object.keys(rules).filter((rule) => broken.includes(rule) || !rules[rule](step))
       return after.length === broken.length ? broken : after
@@ -39,6 +49,14 @@ export const ruleInvariants = <S>(
       always(({ conduct }) => Object.values(conduct).every((broken) => !broken.includes(rule))),
     ]),
   )
+
+/** {@link ruleInvariants} for rules that only describe a handler, so that a report calls them duties. */
+export const ruleDuties = <S>(language: Pick<Language<StepRuleVariables>, "always">, rules: Rules<S>): Properties =>
+  Record.map(ruleInvariants(language, rules), (invariant, rule) => ({
+    ...invariant,
+    breachOf: ({ conduct }: AnyState, process: string): string | undefined =>
+      conduct[process]?.includes(rule) ? "violated this duty in the last step" : undefined,
+  }))
 
 /** The arguments of the input that a step handles, if it has this name. */
 export const argumentsOf = ({ event }: GhostStep<unknown>, input: string) =>

@@ -13,9 +13,19 @@ import { configurationRows } from "../../model-check/suites/configuration-rows.t
 import { pessimisticLockSuite } from "../../model-check/suites/lock/pessimistic-lock.ts"
 import { type Change, withBug } from "../../model-check/suites/sabotage.ts"
 import { sendsOnly } from "../../spec/duties.ts"
-import { dutyInvariants } from "../../spec/monitor.ts"
+import { dutyInvariants, withDuties } from "../../spec/monitor.ts"
 import { fulfils } from "../../spec/postconditions.ts"
-import { type AnyModel, ignore, machine, named, type Properties, system, unordered } from "../../src/index.ts"
+import { ruleDuties, type Rules, ruleViolations } from "../../spec/step-rules.ts"
+import {
+  type AnyModel,
+  ignore,
+  isSameValue,
+  machine,
+  named,
+  type Properties,
+  system,
+  unordered,
+} from "../../src/index.ts"
 
 const Message = Schema.TaggedUnion({ Ping: {}, Pong: {} })
 const { next, process, send } = machine({ durable: { pings: Schema.Int }, messages: Message })
@@ -86,6 +96,40 @@ describe("the report of a violated duty", () => {
     expect(outcome.report.properties.map(({ verdict }) => verdict)).toEqual(["violated", "violated"])
     expect(outcomeText(outcome, plain)).not.toContain("may still hold")
     expect(finishedLine(renderOutcome(outcome, asJson))).not.toContain("(duty)")
+  })
+})
+
+describe("a step rule", () => {
+  const rules: Rules<unknown> = {
+    answersChange: ({ before, reaction }) => reaction.commands.length > 0 || isSameValue(before, reaction.state),
+  }
+
+  const modelOf = (change: Change): AnyModel => {
+    const { definition } = pinging({}, { change })
+    const watched = system({ ...definition, ghosts: { conduct: ruleViolations(["client", "server"], rules) } })
+    return withDuties(watched, { server: { handlesAll: ({ isHandled }) => isHandled } })
+      .model(ruleDuties(watched, rules))
+  }
+
+  const mute: Change = { receive: { Ping: () => next({ pings: 1 }) } }
+
+  it("is reported as a duty of the process that violates it", () => {
+    const text = outcomeText(outcomeOf(modelOf(mute)), plain)
+    expect(text).toContain("server violated this duty in the last step")
+    expect(text).toContain("guarantees may still hold")
+  })
+
+  it("does not reassure the reader of a seeded bug", () => {
+    const expected = { verdict: "violated", property: "answersChange" } as const
+    const text = outcomeText({ ...outcomeOf(modelOf(mute)), expected }, plain)
+    expect(text).toContain("server violated this duty")
+    expect(text).not.toContain("may still hold")
+  })
+
+  it("does not take the record of another violated duty for a change of the state", () => {
+    const { properties } = outcomeOf(modelOf(deaf), { keepGoing: true }).report
+    expect(properties.map(({ name, verdict }) => [name, verdict]))
+      .toEqual([["answersChange", "holds"], ["handlesAll", "violated"]])
   })
 })
 

@@ -47,13 +47,13 @@ const narrated = (diagram: SpaceTime, story = diagram): SpaceTime => ({
   state: diagram.state,
 })
 
-const traceOf = (property: TextProperty, { report }: TextOutcome): string => {
+const traceOf = (property: TextProperty, outcome: TextOutcome): string => {
   const { kind, name, parameters = "", trace, verdict } = property
   if (trace?.diagram === undefined) return ""
   const of = parameters === "" ? "" : ` for ${parameters}`
   return drawnTrace(
     `${verdict} ${name} (${kind}${of})`,
-    [...meaningLines(property), ...aboveTrace(property), ...belowTrace(property, report, Infinity)].join("\n"),
+    [...meaningLines(property), ...aboveTrace(property), ...belowTrace(property, outcome, Infinity)].join("\n"),
     narrated(trace.diagram, trace.story),
     verdict === "violated",
   )

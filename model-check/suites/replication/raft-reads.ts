@@ -14,7 +14,7 @@ import {
 import { raftLemmas, raftRules } from "../../../spec/replication/raft-lemmas.ts"
 import { leaseRules, readDuties, readLemmas } from "../../../spec/replication/raft-lemmas/reads.ts"
 import { strayMessageProperties } from "../../../spec/replication/raft-lemmas/stray-messages.ts"
-import { ruleInvariants, ruleViolations } from "../../../spec/step-rules.ts"
+import { ruleDuties, ruleViolations } from "../../../spec/step-rules.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
   type AnyModel,
@@ -147,7 +147,7 @@ const lemmas: PropertySet = (system, { terms }, { lease }) => {
   return {
     ...raftLemmas(system, servers),
     ...readLemmas(system, { hasLeases: lease !== undefined, isRead, servers }),
-    ...ruleInvariants(system, rulesOf(lease)),
+    ...ruleDuties(system, rulesOf(lease)),
   }
 }
 
