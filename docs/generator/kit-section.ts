@@ -75,7 +75,7 @@ start as members. Return an object with these methods:`,
   ),
   list([
     "`join(name)` and `leave(name)` add and remove a member.",
-    "`choose(healthy)` gets the names of the healthy backends, which need not be members. It returns the name of a healthy member whose weight is not 0, or `null` if there is none. A random balancer uses a second argument in place of `Math.random()`.",
+    "`choose(healthy)` gets the names of the healthy backends, which need not be members. It returns the name of a healthy member whose weight is not 0, or `null` if there is none. A random balancer gets a number as its second argument, and uses it in place of `Math.random()`.",
   ]),
 )
 

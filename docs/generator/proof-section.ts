@@ -14,13 +14,17 @@ import { type NamedSummary, provedOf, type Subject } from "./subject.ts"
 
 const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" })
 
+/** Defines a word of other conditions. It replaces the list of tracked fields, which has the proof's own names. */
+const UNTRACKED = "A value is untracked if the proof lets it be arbitrary; the prover's report lists the tracked ones."
+
 /** The statements and the conditions of a suite's proofs. */
 export const summariesOf = (suite: string): ReadonlyArray<NamedSummary> =>
   proofsOfSuite(suite).map(({ define, name, summary }) => {
     const instance = instantiate(define, {})
-    // The tracked fields have the proof's own names, and restrict no run.
-    const { tracked: _, ...conditions } = conditionsOf(instance)
-    return { name, statements: summary().statements, conditions: { ...conditions, unknowns: unknownWords(instance) } }
+    const { tracked, ...conditions } = conditionsOf(instance)
+    const trusted = [...conditions.trusted, ...tracked.length === 0 ? [] : [UNTRACKED]]
+    const unknowns = unknownWords(instance)
+    return { name, statements: summary().statements, conditions: { ...conditions, trusted, unknowns } }
   })
 
 /** The conditions that proofs may share. Their unknowns and fixed options always stand beside their properties. */

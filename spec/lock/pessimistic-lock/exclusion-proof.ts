@@ -28,8 +28,7 @@ const messages = Schema.TaggedUnion({
 })
 
 const adapter = {
-  timing:
-    "the lease exceeds a client's time by more than a margin, the server's timer is never early, and a client's " +
+  timing: "the lease exceeds the validity by more than a margin, the server's timer is never early, and a client's " +
     "timer is due at most that margin late on the server's clock, and has fired by then if the client holds the lock",
   excludes: ["a client that is paused while it holds the lock", "whether minLease leaves such a margin"],
 }

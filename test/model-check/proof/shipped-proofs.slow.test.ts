@@ -62,7 +62,7 @@ it.each([
   ["consensus/single-decree-paxos", "The proof fixes sendsNacks: true."],
   [
     "lock/pessimistic-lock/exclusion",
-    "The proof assumes that the lease exceeds a client's time by more than a margin",
+    "The proof assumes that the lease exceeds the validity by more than a margin",
   ],
 ])("the scope of %s names its budgets and fixed options", (name, words) => {
   expect(proofs.find((proof) => proof.name === name)!.summary().scope).toContain(words)
