@@ -6,12 +6,12 @@
  */
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
-import { systemPartsOf } from "../../src/model/system-parts.ts"
+import { systemPartsOf, withSystemParts } from "../../src/model/system-parts.ts"
 import { readIdentity } from "../engine/checkpoint/checkpoint-folder.ts"
 import type { CheckOptions } from "./options.ts"
 
 /** @throws InvalidDefinition if a new search would omit a deployed rule that the program has not turned off. */
-export const requireStatedRules = (model: AnyModel, { checkpoint, replay }: CheckOptions): void => {
+export const requireStatedRules = (model: AnyModel, { checkpoint, replay }: CheckOptions = {}): void => {
   const unstated = systemPartsOf(model).shipped?.unstated ?? []
   if (unstated.length === 0) return
   // A stored walk or search continues without these rules, as it started, and its report says so.
@@ -22,4 +22,10 @@ export const requireStatedRules = (model: AnyModel, { checkpoint, replay }: Chec
     `each redelivery. Bound the duplication, or pass the protocol ${all(false)} to check it without that. ` +
     `With ${all(true)}, it has far more states, and deadlockFree may miss a run that is blocked`
   throw new InvalidDefinition({ reason })
+}
+
+/** Exempts a model from that question, for a search that only finds a path among the steps that the model has. */
+export const withRulesAccepted = (model: AnyModel): AnyModel => {
+  const { shipped } = systemPartsOf(model)
+  return shipped?.unstated?.length ? withSystemParts(model, { shipped: { ...shipped, unstated: [] } }) : model
 }

@@ -9,6 +9,7 @@ import { type AnyModel, isModel, type PlainStateOf } from "../../../src/model/mo
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { invalid, oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
+import { requireStatedRules } from "../../check/unstated-rules.ts"
 import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
 import { ProfileFuzzer } from "../../engine/walk/profile-fuzzer.ts"
@@ -267,5 +268,6 @@ export const behaviours = <M extends AnyModel>(
   options: BehaviourOptions = {},
 ): FuzzedBehaviours<PlainStateOf<M>> => {
   validateArguments("behaviours", model, options)
+  requireStatedRules(model)
   return new BehaviourArbitrary(model, options) as FuzzedBehaviours<any>
 }

@@ -1,9 +1,11 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
+import { Explorer } from "../../../../model-check/explorer/explorer.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { countingOnRepeats } from "../../../../model-check/suites/repeats.ts"
 import { restricted } from "../../../../model-check/suites/restriction.ts"
+import { behaviours } from "../../../../model-check/testing/fast-check/behaviours.ts"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
 import { type AnyModel, fifo, system, unordered } from "../../../../src/index.ts"
@@ -58,6 +60,17 @@ describe("paced retransmission under unbounded duplication", () => {
   ])("must be stated before %s is checked", async (_, model) => {
     const { message } = await Effect.runPromise(Effect.flip(check(model)))
     expect(message).toContain("pass the protocol { pacedRetransmission: false }")
+  })
+
+  it("must be stated before fast-check generates behaviours", () => {
+    expect(() => behaviours(serviceWith().model())).toThrow("pass the protocol { pacedRetransmission: false }")
+  })
+
+  it("need not be stated to find a path in the explorer", async () => {
+    const service = serviceWith()
+    const leads = service.reachable((s: AnyState) => s.state.s1.role._tag === "Leader")
+    const found = await Effect.runPromise(new Explorer(service.model({ leads })).find([], { property: "leads" }))
+    expect(found).toHaveProperty("way")
   })
 
   it("need not be stated to replay a stored walk", async () => {
