@@ -20,9 +20,5 @@ it.each(SUITES)("%s reports a client that does not ask for the view after it has
 })
 
 it.each(SUITES)("%s reports a server that joins the chunks of two transfers", async (suite) => {
-  const reported = reports(suite, "two-transfers", CHUNKS_OF_TWO_TRANSFERS)
-  // A restart lengthens the view of a chain, so the joined text is no JSON, and the handler throws.
-  await (suite === "chain-replication"
-    ? expect(reported).rejects.toThrow("JSON")
-    : expect(reported).resolves.toBe(true))
+  expect(await reports(suite, "two-transfers", CHUNKS_OF_TWO_TRANSFERS)).toBe(true)
 })
