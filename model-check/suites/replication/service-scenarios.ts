@@ -55,7 +55,12 @@ export const clientRestarts = { counts: true, faults: { crashRecovery: { total: 
 type FaultScenario = Omit<ServiceScenario, "detector">
 
 /** The options of a client do not affect how it starts on a new disk. */
-const anyClient = serviceClient({ view: firstView(["s1"], ["s1"]), operations: [], requests: 0, serverFor: () => "s1" })
+export const anyClient = serviceClient({
+  view: firstView(["s1"], ["s1"]),
+  operations: [],
+  requests: 0,
+  serverFor: () => "s1",
+})
 
 /** Adds a fault to a scenario: the first client loses the disk on which it keeps the view and its sequence numbers. */
 const losingClientDisk = <C extends FaultScenario>(scenario: C): C & Required<Timing> => ({

@@ -14,6 +14,7 @@ import { isServedAsRead } from "../../history/failed-operation.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, defer, ignore } from "../../system/process/process.ts"
 import type { ClientRequest } from "../sessions.ts"
+import { asksForLeader } from "./announcement.ts"
 import { isMajority, peersOf } from "./members.ts"
 import type { Settings } from "./options.ts"
 import { query } from "./state-machine.ts"
@@ -85,9 +86,11 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
      * @extension leases - If the lease is `held`, respond immediately. Otherwise also start the lease timer, unless it
      *   is running.
      */
-    Request: (state, { operation, sequence }, { from: client, isDue = () => false }) => {
+    Request: (state, message, { from: client, isDue = () => false }) => {
+      const { operation, sequence } = message
       const { isRead, lease, self } = settings
       const { role } = state
+      if (asksForLeader(settings, message)) return ignore
       if (role._tag !== "Leader" || !isServedAsRead(isRead, operation)) return ignore
       // A new leader has all committed entries, but may not have applied them yet.
       if (!hasCommittedInTerm(state)) return defer

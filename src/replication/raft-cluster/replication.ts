@@ -8,6 +8,7 @@ import { range } from "../../model/variables/domain.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, defer, ignore } from "../../system/process/process.ts"
 import { type ClientRequest, isApplied, PROBE, responseTo } from "../sessions.ts"
+import { announcement, asksForLeader } from "./announcement.ts"
 import { appendAndSend, retry, sendFromNextIndex, sendHeartbeats, sendMore } from "./flow-control.ts"
 import { hasOpenChange, isMajority, membersOf } from "./members.ts"
 import type { RaftLogEntry } from "./message.ts"
@@ -115,14 +116,13 @@ export const newLeader = replaceable("newLeader", ({ self, servers }: Settings, 
  *   the timeout `heartbeat`.
  */
 export const becomeLeader = (settings: Settings, state: State): Step => {
-  const { changes, clients, isRead, self } = settings
+  const { changes, clients, isRead } = settings
   const role = newLeader(settings, state)
-  const view = { number: state.currentTerm, members: [self], complete: [self] }
   // Inherited entries, reads and membership changes all wait for a committed entry of this term, and no client may ever
   // supply one (section 8).
   const needsNoOp = mustCommitInherited(settings, state) || isRead !== undefined || changes > 0
   return andThen(
-    next({ ...state, role }, broadcast(clients, { _tag: "NewView", view })),
+    next({ ...state, role }, broadcast(clients, announcement(settings, state))),
     (state) => resetElectionTimer(settings, state),
     (state) => needsNoOp ? propose(settings, state, { request: null, members: null }) : sendHeartbeats(settings, state),
   )
@@ -183,7 +183,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
     /**
      * As the leader, repeat the `Response` if this is the client's latest request in `sessions`, and ignore an earlier
      * request. Append a later one, unless `log` already has it in an uncommitted entry of this term. As a follower
-     * whose `leader` is set, respond `NotLeader`.
+     * whose `leader` is set, respond `NotLeader`. If `view` is −1, the leader only repeats its `NewView`.
      *
      * @extension flow-control - Each `AppendEntries` carries one *batch*, within `limits.batchEntries` and
      *   `limits.batchBytes`. After sending, mark the follower as `behind` if unsent entries remain, and unmark it
@@ -196,8 +196,12 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
      * @extension expiry - Defer a request numbered 0, which opens a session, until the entries of earlier terms are
      *   applied. If the client has no session, respond `SessionExpired` to a request that is numbered at most `upTo`.
      */
-    Request: (state, { operation, sequence }, { from: client }) => {
+    Request: (state, message, { from: client }) => {
+      const { operation, sequence } = message
       const { commitIndex, currentTerm, role, sessions } = state
+      if (asksForLeader(settings, message)) {
+        return role._tag === "Leader" ? next(state, send(client, announcement(settings, state))) : ignore
+      }
       // The hint saves the client a timeout for each follower that it would otherwise try (dissertation, 6.2).
       if (role._tag === "Follower" && role.leader !== undefined) {
         return next(state, send(client, { _tag: "NotLeader", sequence, leader: role.leader }))

@@ -454,7 +454,10 @@ export class Instances {
     const postponed = this.#process.postponedMessage?.(input, args)
     // Its receiver is not known yet, so the sender's own codec measures it.
     const toSelf = postponed && { _tag: "Envelope" as const, from: this.#name, to: this.#name, message: postponed }
-    const isSent = sent.some(({ message }) => message._tag === postponed?._tag)
+    // The tag is not enough: a client's question for the view is a `Request` without the operation.
+    const isSent = sent.some(({ message }) =>
+      message._tag === postponed?._tag && Object.values(args).every((one) => Object.values(message).includes(one))
+    )
     for (const envelope of toSelf === undefined || isSent ? sent : [...sent, toSelf]) {
       const reason = this.#world.tooLarge(name, envelope)
       if (reason !== undefined) throw new MessageTooLarge(reason)

@@ -115,12 +115,14 @@ it("Raft applies the writes of a client in a new folder, while the only server t
     Logger.layer([]),
   )))
 
-it.each(SERVICES)(
+it.each([...SERVICES, "Raft without seeking"] as const)(
   "a client of %s in a new folder finds a leader that has changed",
   (service) =>
     simulated(Effect.provide(
       Effect.gen(function*() {
-        const system = systemOf(service, { clients: 1 })
+        const system = service === "Raft without seeking"
+          ? systemOf("Raft", { clients: 1, seeks: false })
+          : systemOf(service, { clients: 1 })
         const { kept, run } = running(system)
         const { clock, processes } = system.definition
         const begin = (name: string, acceptDataLoss = false) => {

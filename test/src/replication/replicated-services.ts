@@ -44,6 +44,8 @@ interface Options {
   readonly operations?: ReadonlyArray<Schema.Json>
   readonly clients?: number
   readonly maxSessions?: number
+  /** Whether Raft's clients seek the leader. Default: true. */
+  readonly seeks?: boolean
   readonly latency?: (packet: Packet) => number
   /** In bytes per millisecond. */
   readonly bandwidth?: (from: string, to: string) => number
@@ -60,7 +62,8 @@ export const systemOf = (service: Service, options: Options = {}): RunnableSyste
   switch (service) {
     case "Raft": {
       const [timing, reads] = [{ heartbeat: 100, election: 400 }, { isRead: object.isQuery! }]
-      return raftCluster({ ...shared, servers, timing, reads, seeking: { retryTimeout: 300 }, clock: {}, network })
+      const routing = options.seeks === false ? {} : { seeking: { retryTimeout: 300 } }
+      return raftCluster({ ...shared, servers, timing, reads, ...routing, clock: {}, network })
     }
     case "Multi-Paxos": {
       const [rounds, requests] = [servers.map(() => "unbounded" as const), clients.map(({ requests }) => requests)]

@@ -14,6 +14,7 @@ import { withTiming } from "../../consensus/timers.ts"
 import { acceptingDataLoss } from "../../data-loss.ts"
 import { stepsWhen } from "../../restriction.ts"
 import { holds, violated } from "../../rows.ts"
+import { anyClient } from "../service-scenarios.ts"
 import { raftSabotage } from "./sabotage.ts"
 import {
   diverged,
@@ -43,6 +44,7 @@ import {
   safeIfSkipped,
   type Scenario,
   sendsOnce,
+  served,
   settled,
   strays,
   usesAll,
@@ -270,6 +272,13 @@ const losingClientDisk = (client: Parameters<typeof acceptingDataLoss>[1]): Scen
   timers: (model) => acceptingDataLoss(stableLeaders(retrying(model)), client),
 })
 
+/** A client that waits for the leader's announcement loses its disk, and that announcement with it. */
+const losingAnnouncement: Scenario = {
+  ...defaults,
+  faults: { replacement: { total: 1, of: ["c1"] } },
+  timers: (model) => acceptingDataLoss(stableLeaders(model), anyClient),
+}
+
 const hasCommittedChanges = (count: number) => ({ commitIndex, log = [] }: any) =>
   log.slice(0, commitIndex).filter(({ members }: any) => members !== null).length === count
 
@@ -423,6 +432,9 @@ export const withDefaultOptions = [
       safeIfSkipped,
       reaching({ mayWriteAgain: ({ sessions }) => sessions?.object === 2 }),
     ),
+  }),
+  holds("client-loses-disk", "A client that does not seek the leader loses its disk", {
+    constants: base, model: modelWith(losingAnnouncement, safeIfSkipped, served),
   }),
   holds("learner-joins-three", "A learner joins three members during a write", {
     constants: ofFour,

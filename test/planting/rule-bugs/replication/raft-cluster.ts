@@ -4,6 +4,7 @@
  * @module
  */
 import type { RuleBug } from "../../rule-bug.ts"
+import { NO_VIEW_AFTER_LOST_DISK } from "../../shared-bugs.ts"
 import { edit } from "../../source-edits.ts"
 
 const RAFT = "replication/raft-cluster"
@@ -479,5 +480,11 @@ export const bugs: ReadonlyArray<RuleBug> = [
     violates: "messagesAreBounded",
     foundBy: "batches-by-size",
     edits: [edit(`${RAFT}/payload`, "settings.batchBytes),\n    leaderCommit", "Infinity),\n    leaderCommit")],
+  },
+  {
+    name: "a client that has lost its disk does not ask for the leader",
+    violates: "nobodyWaits",
+    foundBy: "client-loses-disk",
+    edits: [NO_VIEW_AFTER_LOST_DISK],
   },
 ]
