@@ -51,8 +51,8 @@ const isParameterName = (name: string): boolean => {
 export interface Condition {
   readonly holds: (s: AnyState) => boolean
   /**
-   * Names a field that none of the states so far has had. A field may exist only in some states, so only the end of the
-   * search tells a misspelt one.
+   * Names a field that none of the states so far has had. It may be misspelt, or exist only in other states, as an
+   * optional field or that of another variant does.
    */
   readonly unknownField: () => string | undefined
   /** A sentence for each text that a field was compared with, and has never had: it may be misspelt too. */
@@ -108,13 +108,15 @@ export const condition = (
   try {
     tried = evaluator(model)(here, text, (s) => {
       const value = of(s)
+      // The condition may be a boolean in the states that have its field.
+      if (value === undefined && paths.hasGaps) return false
       return typeof value === "boolean" ? value : showValue(value)
     })
   } catch (error) {
     const [, unknown] = /(\S+) is not defined/.exec(messageOf(error)) ?? []
     throw new InvalidCondition(
       unknown === undefined
-        ? unknownField() ?? messageOf(error)
+        ? [messageOf(error), ...unknownField() === undefined ? [] : [unknownField()]].join("; ")
         : `unknown name ${unknown}${alternatives(unknown, Object.keys(names))}`,
     )
   }

@@ -19,9 +19,12 @@ const EQUALS = String.raw`\s*[!=]==?\s*`
 /** A key in brackets, or a field that is not called as a method. */
 const KEY = String.raw`(?:\?\.)?\[(\d+|${STRING})\]|\??\.(${NAME})(?![\p{L}\p{N}_$]|\s*\()`
 
-/** A string, which is left alone, or a name with its keys. */
+/** A string, a template, a regular expression, or an operator that is a word. A slash after an operand divides. */
+const VERBATIM = String.raw`${STRING}|\x60[^\x60]*\x60|(?<![\p{L}\p{N}_$)\]]\s*)/(?:\\.|[^/\\])+/|(?:new|typeof)\s`
+
+/** A text that is left alone, or a name with its keys. */
 const PATH = new RegExp(
-  String.raw`${STRING}|\x60[^\x60]*\x60|(?<![\p{L}\p{N}_$]|[^.]\.)(?<root>${NAME})(?<keys>(?:${KEY})*)`,
+  String.raw`${VERBATIM}|(?<![\p{L}\p{N}_$]|[^.]\.)(?<root>${NAME})(?<keys>(?:${KEY})*)`,
   "gu",
 )
 
@@ -101,8 +104,9 @@ export class FieldPaths {
       if (keys.length === 0 && literal === undefined) return whole
       const compared = literal === undefined || /typeof\s*$/.test(before) ? undefined : { value: valueOf(literal) }
       const index = this.#paths.push({ root, keys, compared, existing: -1, others: new Set(), seen: new Set() }) - 1
-      // An optional chain extends to the method that is called on the path.
-      return `${READ}(${STATE}, ${root}, ${index})${written.includes("?.") && after.startsWith(".") ? "?" : ""}`
+      // A method call or a computed key on a missing field reads as `undefined` too.
+      const chain = after.startsWith(".") ? "?" : after.startsWith("[") ? "?." : ""
+      return `${READ}(${STATE}, ${root}, ${index})${chain}`
     })
   }
 
@@ -140,6 +144,11 @@ export class FieldPaths {
         ? [{ name: [root, ...keys].join("."), wanted: showValue(compared.value), seen: [...seen] }]
         : []
     )
+  }
+
+  /** Whether some path has led nowhere in every state in which it has been read. */
+  get hasGaps(): boolean {
+    return this.#paths.some(({ existing, keys }) => existing >= 0 && existing < keys.length)
   }
 
   /** The first field that was missing in every state in which it has been read. An index may be out of range. */

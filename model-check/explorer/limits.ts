@@ -6,13 +6,15 @@
 import type { AnyModel } from "../../src/model/model.ts"
 import { assumptionsOf } from "../../src/model/properties/assumption.ts"
 import type { PlainState } from "../../src/model/trace.ts"
+import { budgetOf } from "../../src/system/compile/actions.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
 import type { ConstantsOf } from "../suite-definition/constant.ts"
+import type { ProtocolPage } from "../suite-definition/protocol-page.ts"
 import type { Suite } from "../suite-definition/suite.ts"
 
 /** The limits that apply in a state. */
 export interface Limits {
-  /** The bound that has been reached, if the model can tell: `the budget of s2`. */
+  /** The bound that has been reached, if the model can tell: `s2 has started its last allowed ballot`. */
   readonly reached?: string
   /** The model's guards, bounds and numeric constants, which rule out steps that a real system could take. */
   readonly declared: ReadonlyArray<string>
@@ -30,10 +32,17 @@ export const sizesOf = (suite: Pick<Suite, "constants"> | undefined, used: Const
  * @param sizes - see {@link sizesOf}.
  * @throws a ModelError.
  */
-export const limitsAt = (model: AnyModel, sizes: ReadonlyArray<string>, state: PlainState): Limits => {
+export const limitsAt = (
+  model: AnyModel,
+  sizes: ReadonlyArray<string>,
+  state: PlainState,
+  { exhausted = "has made its last allowed attempt" }: Pick<ProtocolPage, "exhausted"> = {},
+): Limits => {
   const described = (wanted: string): ReadonlyArray<string> =>
     assumptionsOf(model).filter(({ kind }) => kind === wanted).map(({ description }) => description)
-  const reached = model.boundOf && evaluator(model)(state, "the bounds of the model", model.boundOf)
+  const bound = model.boundOf && evaluator(model)(state, "the bounds of the model", model.boundOf)
+  const spent = model.processes?.find((process) => bound === budgetOf(process))
+  const reached = spent === undefined ? bound : `${spent} ${exhausted}`
   return {
     ...reached !== undefined && { reached },
     declared: [...sizes, ...described("guard"), ...described("bound")],

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Liveness } from "../../../src/model/properties/liveness.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
@@ -146,11 +147,9 @@ export const validateLasso = (model: AnyModel, trace: Trace): LassoVerdict => {
     return differs(`it does not lead back to step ${loop}`)
   }
   const evaluate: Evaluate = evaluator(model)
-  const { boundOf } = model
-  const bounds = boundOf === undefined
-    ? []
-    : steps.slice(loop).map(({ state }) => evaluate(state, "the bounds of the model", boundOf))
-  const unfair = bounds.length > 0 && bounds.every((bound) => bound !== undefined)
+  const boundOf = (s: AnyState) => model.boundOf?.(s) ?? (model.goesOn?.(s) === true ? "a bound" : undefined)
+  const bounds = steps.slice(loop).map(({ state }) => evaluate(state, "the bounds of the model", boundOf))
+  const unfair = bounds.every((bound) => bound !== undefined)
     ? `only ${bounds[0]} ends it there`
     : unfairness(compiled, loop === last ? states.slice(last) : states.slice(loop, last))
   if (unfair !== undefined) {

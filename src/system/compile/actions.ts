@@ -96,6 +96,9 @@ interface MessageArgument {
   readonly [OBSERVED]?: true
 }
 
+/** The name of the bound at which a process is `exhausted`. */
+export const budgetOf = (process: string): string => `the budget of ${process}`
+
 /** Builds the actions of one system. */
 export class SystemActions {
   readonly #blueprint: Blueprint
@@ -129,7 +132,7 @@ export class SystemActions {
       const { exhausted } = this.#blueprint.processes.get(name)!
       return this.#guards.isUp(s, name) && exhausted?.(s.state[name]) === true
     })
-    if (spent !== undefined) return `the budget of ${spent}`
+    if (spent !== undefined) return budgetOf(spent)
     // A cycle in which some timer is always overdue takes no time: it is an artefact of timers of 0 ticks.
     const isZeno = this.#blueprint.clock !== undefined && this.#time.isAnyTimerOverdue(s)
     return isZeno ? "time that stands still, because some timer is always overdue," : undefined

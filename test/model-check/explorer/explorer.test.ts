@@ -300,6 +300,11 @@ describe("a search that names fields", () => {
     `notes[0]?.text.startsWith("role") === true`,
     `[...s.notes].some((s) => s.text.length > 1)`,
     `typeof role.jobs === "number"`,
+    `"number" === typeof role.jobs`,
+    `notes[0].text.startsWith("role")`,
+    `notes[0].text[notes.length] === "o"`,
+    `1 === new Set(notes).size`,
+    `notes.some((note) => /^role.x$/.test(note.text))`,
   ])("finds %s", async (expression) => {
     expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({ way: ["start"] })
   })
@@ -308,13 +313,28 @@ describe("a search that names fields", () => {
 
   it.each([
     ["role.job === 1", "no searched state has the field role.job; did you mean jobs?"],
-    ["role.job !== 1", "no searched state has the field role.job; expected one of: _tag"],
+    ["role.job", "no searched state has the field role.job; did you mean jobs?"],
     [`notes.some((note) => note.test === "a")`, "no searched state has the field note.test; did you mean text?"],
     [`role === "busy"`, `${NOT_FOUND} role is never busy; its values include Idle, Busy{jobs: 1}.`],
     ["role.jobs === 2", NOT_FOUND],
     [`notes[1].text === "a"`, NOT_FOUND],
   ])("explains why %s has no match", async (expression, none) => {
     expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({ none })
+  })
+
+  it.each(["role.jobs === undefined", `role.jobs === 1 || role === "Idle"`])(
+    "finds %s before any state has the field, and names that field",
+    async (expression) => {
+      expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({
+        way: [],
+        remark: "This state matches, but no searched state has the field role.jobs; expected one of: _tag",
+      })
+    },
+  )
+
+  it("says that the search stopped at its limit, if a field is missing so far", async () => {
+    expect(await Effect.runPromise(explorer.find([], { expression: "role.jobs === 1" }, { maxDepth: 1 })))
+      .toEqual({ none: expect.stringContaining("stopped at its limit. So far, no searched state has the field") })
   })
 })
 
@@ -341,6 +361,15 @@ describe("the violations of a path", () => {
     expect(reasons(optional, ["enter", "up", "leave"])).toEqual(["returns: the behaviour stutters forever"])
     expect(reasons(optional, ["enter", "up"])).toEqual([])
     expect(reasons(circling(fair(move(2, 3), "strong")), lasso)).toEqual([])
+  })
+
+  it("exclude a behaviour that only a bound ends", () => {
+    const bounds: ReadonlyArray<Partial<AnyModel>> = [
+      { goesOn: (s) => s["at"] === 3 },
+      { boundOf: (s) => s["at"] === 3 ? "the exit" : undefined },
+      { constraint: (s) => s["at"] < 3 },
+    ]
+    for (const bound of bounds) expect(reasons({ ...optional, ...bound }, ["enter", "up", "leave"])).toEqual([])
   })
 
   it("are those of its test and of its replay", () => {

@@ -61,11 +61,17 @@ describe("a learner who crashes the leader", () => {
     expect(await find(successor, reached)).toEqual({ way: reached })
   })
 
+  it("sees Raft's unsent messages by their names alone", async () => {
+    const { explorer, way } = await opened("replication/raft-cluster")
+    const unsent = explorer.sceneAt([...way, "crash(s1)"]).next.find(({ name }) => name.startsWith("loseUnsent"))
+    expect(unsent?.sentence).toMatch(/^s1 crashed before sending “\w+” to \w+\.$/)
+  })
+
   it("is told which bound ends Raft's run", async () => {
     const { explorer, way } = await opened("replication/raft-cluster")
     expect(explorer.sceneAt(way).limits).toBeUndefined()
     const { limits } = playedOut(explorer, [...way, "crash(s1)"])
-    expect(limits?.reached).toBe("the budget of s1")
+    expect(limits?.reached).toBe("s1 has reached the term of its last allowed election")
     expect(limits?.declared[0]).toBe("terms = 1,2,0: per server, the last term in which it may be a candidate")
   })
 })
@@ -87,7 +93,8 @@ describe("a search by the names of the tables", () => {
       expect(await end(shown)).toBeGreaterThan(0)
       expect(await end(shown)).toBe(await end(stored))
     }
-    expect(await end("s2.tern !== 2")).toBe("no searched state has the field s2.tern; did you mean term?")
+    expect(await find("s2.tern !== 2"))
+      .toMatchObject({ remark: "This state matches, but no searched state has the field s2.tern; did you mean term?" })
   })
 })
 
