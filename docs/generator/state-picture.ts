@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { arrowText } from "../../model-check/report/diagram/mermaid-text.ts"
 import type { SpaceTime } from "../../model-check/report/diagram/space-time.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { columns } from "../../model-check/report/text/table.ts"
@@ -21,37 +22,58 @@ interface Cell {
 /** A {@link StatePicture} of a run. */
 export interface Picture {
   readonly caption: string
+  readonly isStateMachine: boolean
   readonly head: ReadonlyArray<string>
   readonly rows: ReadonlyArray<{ readonly step: number; readonly says: string; readonly cells: ReadonlyArray<Cell> }>
 }
 
 const cellText = ({ boxes, words }: Cell): string => `${boxes.map((box) => `[${box}]`).join("")} ${words}`.trim()
 
-/** The picture of a trace with this diagram, unless no step changes it. A process's column also shows its crash. */
+/** The picture of a trace with this diagram, unless no step changes it. A process's column shows its crash or pause. */
 export const pictureOf = (
-  { caption, cells }: StatePicture,
+  { caption, cells, isStateMachine = false }: StatePicture,
   { steps }: Trace,
   diagram: SpaceTime,
 ): Picture | undefined => {
   const all = steps.map(({ state }, step) => {
     const { looks, says } = diagram.rows[step]
+    const status = state["status"] as { readonly [process: string]: unknown } | undefined
     const cellOf = ([column, value]: readonly [string, string | ReadonlyArray<string>]): Cell => {
       const [boxes, words] = typeof value === "string" ? [[], value] : [value, ""]
-      return { boxes, words: looks[diagram.lanes.indexOf(column)] === "down" ? "down" : words }
+      if (looks[diagram.lanes.indexOf(column)] === "down") return { boxes, words: "down" }
+      return { boxes, words: status?.[column] === "paused" ? `${words} (paused)`.trim() : words }
     }
     return { step, says, cells: Object.entries(cells(state)).map(cellOf) }
   })
   const texts = all.map(({ cells }) => cells.map(cellText).join("\n"))
   const rows = all.filter(({ step }) => texts[step] !== texts[step - 1])
-  return rows.length === 1 ? undefined : { caption, head: Object.keys(cells(steps[0].state)), rows }
+  return rows.length === 1 ? undefined : { caption, isStateMachine, head: Object.keys(cells(steps[0].state)), rows }
 }
 
 /** In characters: the width at which a git host starts to scroll a block, and the least that a sentence gets. */
 const [WIDTH, MIN_SENTENCE_WIDTH] = [104, 36]
 
+/** The longest line of a transition's label, in characters. */
+const LABEL_WIDTH = 28
+
+/** The states of a machine, and an arrow for each transition of the run, with its steps and their sentence. */
+const stateDiagram = ({ head, rows }: Picture): string => {
+  const states = rows.map(({ cells }) => `s${cells.findIndex((cell) => cellText(cell) !== "")}`)
+  const moves = rows.slice(1).map((row, at) => ({ ...row, arrow: `${states[at]} --> ${states[at + 1]}` }))
+  const arrows = Array.from(Map.groupBy(moves, ({ arrow, says }) => arrow + says).values(), (same) => {
+    const [{ arrow, says }] = same
+    const steps = `step ${same.map(({ step }) => step).join(" and ")}`
+    return `${arrow}: ${arrowText([steps, ...wrappedLines(says, LABEL_WIDTH, 0)])}`
+  })
+  const names = head.map((name, at) => `s${at}: ${arrowText([name])}`)
+  const lines = ["direction LR", ...names, `[*] --> ${states[0]}`, ...arrows]
+  return fenced("mermaid", ["stateDiagram-v2", ...lines.map((line) => `  ${line}`)].join("\n"))
+}
+
 /** A picture as a block of Markdown, or "" if there is none. */
 export const markdownPicture = (picture: Picture | undefined): string => {
   if (picture === undefined) return ""
+  if (picture.isStateMachine) return stateDiagram(picture)
   const { caption, head, rows } = picture
   const [title, ...states] = columns(
     ["step", ...head],

@@ -267,7 +267,7 @@ export const sagaSuite: Suite = suite({
         },
       },
     }),
-    broken("sabotage-hanging", "A service does not record a compensation that arrives before its step", {
+    broken("sabotage-hanging", "A service runs a step although it has logged its compensation", {
       constants: accepted, scenario: { deadline: true }, violates: "whole", steps: 5,
       target: "payment", bug: { receive: { DoStep: (original, log) => original({ ...log, steps: {} }) } },
     }),
