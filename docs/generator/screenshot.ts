@@ -11,7 +11,7 @@ const page = new URL(`../site/${pathOf({ name: "commit/two-phase-commit" })}`, i
 if (!existsSync(page)) throw new Error("the site is not built; run npm run docs first")
 
 await inBrowser(async ({ open, picture, resize, showAs, value }) => {
-  await resize(1_400, 682)
+  await resize(1_400, 672)
   await showAs("light")
   await open(page.href)
   await value(`for (const element of document.querySelectorAll("*")) element.style.scrollbarWidth = "none"`)

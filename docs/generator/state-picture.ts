@@ -53,19 +53,15 @@ export const pictureOf = (
 /** In characters: the width at which a git host starts to scroll a block, and the least that a sentence gets. */
 const [WIDTH, MIN_SENTENCE_WIDTH] = [104, 36]
 
-/** The longest line of a transition's label, in characters. */
-const LABEL_WIDTH = 28
-
-/** The states of a machine, and an arrow for each transition of the run, with its steps and their sentence. */
+/** The states that a run visits, and an arrow for each of its transitions, with the steps and their sentence. */
 const stateDiagram = ({ head, rows }: Picture): string => {
   const states = rows.map(({ cells }) => `s${cells.findIndex((cell) => cellText(cell) !== "")}`)
   const moves = rows.slice(1).map((row, at) => ({ ...row, arrow: `${states[at]} --> ${states[at + 1]}` }))
   const arrows = Array.from(Map.groupBy(moves, ({ arrow, says }) => arrow + says).values(), (same) => {
     const [{ arrow, says }] = same
-    const steps = `step ${same.map(({ step }) => step).join(" and ")}`
-    return `${arrow}: ${arrowText([steps, ...wrappedLines(says, LABEL_WIDTH, 0)])}`
+    return `${arrow}: ${arrowText([same.map(({ step }) => `step ${step}`).join(", "), says])}`
   })
-  const names = head.map((name, at) => `s${at}: ${arrowText([name])}`)
+  const names = head.flatMap((name, at) => states.includes(`s${at}`) ? `s${at}: ${arrowText([name])}` : [])
   const lines = ["direction LR", ...names, `[*] --> ${states[0]}`, ...arrows]
   return fenced("mermaid", ["stateDiagram-v2", ...lines.map((line) => `  ${line}`)].join("\n"))
 }
