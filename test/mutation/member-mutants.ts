@@ -93,7 +93,25 @@ export const memberMutants = [
   {
     name: "members: results outlive a new variation",
     file: "memo/member-trees.ts",
-    from: "if (this.#variations < this.#layout.orders.variations) this.clear()",
+    from: "variations + constants.lateFinds",
+    to: "constants.lateFinds",
+  },
+  {
+    name: "members: results outlive a late constant",
+    file: "memo/member-trees.ts",
+    from: "variations + constants.lateFinds",
+    to: "variations",
+  },
+  {
+    name: "members: a revisit adds its path to emptied trees",
+    file: "memo/member-trees.ts",
+    from: "this.walk(tree, path) >= 0",
+    to: "this.walk(tree, path) >= -1",
+  },
+  {
+    name: "members: hits are only sampled although all calls are to be audited",
+    file: "memo/call-cache.ts",
+    from: " && !orders.auditsAll",
     to: "",
   },
   {
@@ -137,5 +155,11 @@ export const memberMutants = [
     file: "memo/call-auditor.ts",
     from: " === 0) return \"order\"",
     to: " === -1) return \"order\"",
+  },
+  {
+    name: "members: results that alternate are not all sampled for order",
+    file: "memo/call-auditor.ts",
+    from: "hits % INTERVAL % SHUFFLE_EVERY",
+    to: "hits % SHUFFLE_EVERY",
   },
 ]
