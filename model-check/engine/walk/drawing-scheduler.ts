@@ -22,8 +22,10 @@ const WEIGHTS = [1, 2, 4, 8]
  * what several others have added, as a delivery does.
  */
 const BOOSTS = [1, 4]
+/** The number of favourites of a walk whose arguments are uniformly random. */
+const ALL = 2 ** 32
 /** Each walk favours one of these numbers of values per domain, since most bugs need steps with matching arguments. */
-const FAVOURITES = [2, 3, 4, 2 ** 32]
+const FAVOURITES = [2, 3, 4, ALL]
 /** A step gives up the favourites after the first number of failed draws, and the walk ends after the second. */
 const PATIENCE = { favourites: 8, walk: 256 }
 /** The number of domains that are remembered for a dependent parameter. */
@@ -46,6 +48,8 @@ export class DrawingScheduler {
   readonly direct: DirectWalker
   /** The index of the last walk's initial state. */
   start = 0
+  /** Per action: how many steps with uniformly random arguments were drawn, and how many of those were taken. */
+  readonly tallies = new Map<string, { drawn: number; taken: number }>()
   readonly #model: AnyModel
   readonly #actions: ReadonlyArray<DrawnAction>
   #random = new Random(0)
@@ -59,6 +63,7 @@ export class DrawingScheduler {
     this.direct = new DirectWalker({ ...unconstrained, actions: {}, processes: [] }, onCall)
     this.#model = model
     this.#actions = Object.entries(model.actions).map(([name, action]) => {
+      this.tallies.set(name, { drawn: 0, taken: 0 })
       const parameters = Object.entries(action.parameters)
         .toSorted(([, one], [, other]) => Number(isParameter(other)) - Number(isParameter(one)))
         .map(([key, domain]) => ({ key, argument: this.#drawing(domain, key) }))
@@ -74,11 +79,9 @@ export class DrawingScheduler {
 
   /**
    * Makes a walk of at most `depth` steps that depends only on the model and the seed. It throws whatever the model's
-   * functions throw.
-   *
-   * @param deadlockDraws - the number of further draws that must fail before a deadlock counts. 0 ignores deadlocks.
+   * functions throw. It finds no deadlock, since failed draws do not show that every step is disabled.
    */
-  walk(seed: number, depth: number, deadlockDraws: number): void {
+  walk(seed: number, depth: number): void {
     const { direct } = this
     const { constraint = () => true, initial } = this.#model
     const random = this.#random = new Random(seed)
@@ -89,21 +92,23 @@ export class DrawingScheduler {
     }
     this.#favourites = { seed: ~seed, count: random.oneOf(FAVOURITES) }
     const lastFault = random.below(2 * depth)
-    const moves = (draws: number): boolean => {
-      for (this.#failures = 0; this.#failures < draws && actions.length > 0; this.#failures++) {
+    const moves = (): boolean => {
+      for (this.#failures = 0; this.#failures < PATIENCE.walk && actions.length > 0; this.#failures++) {
         const step = random.oneOf(actions)()
-        if (step !== undefined && direct.attempt(step, direct.path.length <= lastFault ? undefined : false)) return true
+        if (step === undefined) continue
+        const isTaken = direct.attempt(step, direct.path.length <= lastFault ? undefined : false)
+        if (this.#favourites.count === ALL) {
+          const tally = this.tallies.get(step.name)!
+          tally.drawn++
+          tally.taken += Number(isTaken)
+        }
+        if (isTaken) return true
       }
       return false
     }
     direct.start(this.start = random.below(initial.length))
     while (direct.violated === undefined && direct.path.length < depth && constraint(direct.state.view)) {
-      if (moves(PATIENCE.walk)) continue
-      if (deadlockDraws > 0) direct.checkTerminal()
-      const { violated: deadlock } = direct
-      if (deadlock === undefined) return
-      direct.violated = undefined
-      if (!moves(deadlockDraws)) direct.violated = deadlock
+      if (!moves()) return
     }
   }
 

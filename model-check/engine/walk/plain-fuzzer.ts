@@ -8,7 +8,7 @@
  *
  * The turns depend on counted work instead of a clock, so a seed repeats them. The guided walks are those of `swarm`,
  * unless the model has a wide action (`narrowing.ts`). The requested walks then alternate between direct walks of the
- * whole model and guided walks of a sample, provided that direct walks take each wide action often.
+ * whole model and guided walks of a sample, for as long as random arguments often enable each wide action.
  *
  * @module
  */
@@ -20,6 +20,7 @@ import type { Narrowing } from "./narrowing.ts"
 import { type ProfileWalk, replayed } from "./profile-fuzzer.ts"
 import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
+import { isAboutProgress } from "./walk.ts"
 import type { WalkerOptions } from "./walker.ts"
 
 /** The approximate times of the parts of walks, in microseconds. */
@@ -37,7 +38,7 @@ const HEAD_START = 250_000
 const MAX_ADVANCE = 2 ** 17
 /** The assumed work of a guided walk, until one has been made. */
 const FIRST_GUESS = 200
-/** A wide action is sampled only if this share of the first direct walks have taken it. */
+/** A wide action is sampled only while direct walks take this share of its uniformly drawn steps. */
 const MIN_TAKEN = 0.1
 
 type IsOpen = (property: string) => boolean
@@ -56,8 +57,6 @@ export class PlainFuzzer {
   #scheduler: DrawingScheduler | undefined
   /** The model of the guided walks, once they have started. */
   #guidedModel: AnyModel | undefined
-  /** Per wide action: the number of extra walks that have taken it. */
-  readonly #taken: Map<string, number>
   /** Cleared if direct walks can find nothing, or the compiled model has refuted one. */
   #draws: boolean
   #made = 0
@@ -69,15 +68,14 @@ export class PlainFuzzer {
 
   /** @param requested - the number of requested walks. */
   constructor(narrowing: Narrowing, walkers: RenewingWalker, requested: number, onCall?: WalkerOptions["onCall"]) {
-    const { whole, wide } = narrowing
+    const { whole } = narrowing
     this.#narrowing = narrowing
     this.#walkers = walkers
     this.#guided = new Fuzzer(whole, walkers)
     this.#horizon = Math.min(requested, HORIZON)
     this.#onCall = onCall
     this.#work.guided = COST.guided.binding * Math.min(narrowing.size, MAX_ADVANCE)
-    this.#taken = new Map(wide.map((name) => [name, 0]))
-    this.#draws = wide.length > 0 ||
+    this.#draws = narrowing.wide.length > 0 ||
       Object.values(whole.properties).some(({ about }) => about === "states" || about === "steps")
   }
 
@@ -86,9 +84,14 @@ export class PlainFuzzer {
     return this.#scheduler?.direct
   }
 
+  /** Whether the guided walks see only a sample of each wide action. */
+  get isSampled(): boolean {
+    return this.#guidedModel !== undefined && this.#guidedModel !== this.#narrowing.whole
+  }
+
   /** Whether the next walk should be an extra one. */
   get isExtraDue(): boolean {
-    if (!this.#draws || this.#isSampled) return false
+    if (!this.#draws || this.isSampled) return false
     const { extra, guided, steady } = this.#work
     const hasStarted = this.#made > 0
     if (hasStarted ? guided < HEAD_START : !this.#narrowing.isLarge) return false
@@ -107,9 +110,6 @@ export class PlainFuzzer {
       isOpen(property) && this.#narrowing.whole.properties[property].sought === "counterexample"
     const walk = this.#directWalk(draw(~seed, this.extraWalks++, 2 ** 32), depth, seeks)
     this.#work.extra += this.#directWork - before + COST.direct.step * (1 + walk.length)
-    for (const [action, walks] of this.#taken) {
-      if (this.direct!.path.some(({ name }) => name === action)) this.#taken.set(action, walks + 1)
-    }
     return walk
   }
 
@@ -119,8 +119,9 @@ export class PlainFuzzer {
    * @throws a ModelError.
    */
   walk(seed: number, depth: number, isOpen: IsOpen): ProfileWalk {
-    this.#guidedModel ??= this.#maySample ? this.#narrowing.toSample(seed) : this.#narrowing.whole
-    if (this.#made++ % 2 === 1 && this.#isSampled) return this.#directWalk(seed, depth, isOpen)
+    if (!this.#maySample) this.#guidedModel = this.#narrowing.whole
+    this.#guidedModel ??= this.#narrowing.toSample(seed)
+    if (this.#made++ % 2 === 1 && this.isSampled) return this.#directWalk(seed, depth, isOpen)
     const walker = this.#walkers.next(this.#guidedModel)
     const { ranked, userCalls } = walker
     const { length } = walker.transitions.instances
@@ -140,39 +141,34 @@ export class PlainFuzzer {
     return call * (this.direct?.userCalls ?? 0) + scannedElement * (this.direct?.state.scanned ?? 0)
   }
 
-  /** Whether direct walks can stand in for the combinations that a sample lacks. */
+  /** Whether direct walks can stand in for the combinations that a sample lacks. Neither can find a deadlock. */
   get #maySample(): boolean {
-    return this.#draws && this.#taken.size > 0 && isCheckedDirectly(this.#narrowing.whole) &&
-      this.#taken.values().every((walks) => walks >= MIN_TAKEN * this.extraWalks)
-  }
-
-  get #isSampled(): boolean {
-    return this.#guidedModel !== undefined && this.#guidedModel !== this.#narrowing.whole
+    const { whole, wide } = this.#narrowing
+    const isOftenTaken = (action: string): boolean => {
+      const { drawn = 0, taken = 0 } = this.#scheduler?.tallies.get(action) ?? {}
+      return taken >= MIN_TAKEN * drawn
+    }
+    return this.#draws && wide.length > 0 && isCheckedDirectly(whole) && !isAboutProgress(whole) &&
+      wide.every(isOftenTaken)
   }
 
   /** Makes a direct walk, which the compiled model repeats if it appears to decide a property that is sought. */
   #directWalk(seed: number, depth: number, seeks: IsOpen): ProfileWalk {
-    const { size, whole } = this.#narrowing
-    const scheduler = this.#scheduler ??= new DrawingScheduler(whole, this.#onCall)
+    const scheduler = this.#scheduler ??= new DrawingScheduler(this.#narrowing.whole, this.#onCall)
     try {
-      // Deadlocks are left to the guided walks, unless those see only a sample. Only the whole model can confirm one,
-      // so first draw for about as long as it would take to compile.
-      const seeksDeadlock = this.#isSampled &&
-        Object.entries(whole.properties).some(([name, { about }]) => about === "ends" && seeks(name))
-      scheduler.walk(seed, depth, seeksDeadlock ? COST.guided.binding * size : 0)
+      scheduler.walk(seed, depth)
     } catch {
-      // The compiled model throws this error again, as a ModelError with a trace. Only the whole model knows the number
-      // of an invalid initial state.
-      this.#confirm(scheduler, scheduler.direct.path.length === 0)
+      // The compiled model throws this error again, as a ModelError with a trace, unless it finds a violation earlier
+      // on the path. Only the whole model knows the number of an invalid initial state.
       this.#stopDrawing()
-      return { length: 0, reached: new Set(), violation: undefined, isDirect: true }
+      return this.#confirm(scheduler, scheduler.direct.path.length === 0)
     }
     const { path, reached, violated } = scheduler.direct
     const isViolated = violated !== undefined && seeks(violated)
     if (!isViolated && !reached.values().some(seeks)) {
       return { length: path.length, reached, violation: undefined, isDirect: true }
     }
-    const walk = this.#confirm(scheduler, isViolated && whole.properties[violated].about === "ends")
+    const walk = this.#confirm(scheduler, false)
     const isRefuted = isViolated ? walk.violation === undefined : !walk.reached.values().some(seeks)
     if (isRefuted) this.#stopDrawing()
     return walk

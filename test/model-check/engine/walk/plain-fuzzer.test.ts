@@ -62,6 +62,16 @@ describe("a large model", () => {
     expect(again.peakMemoryBytes).toBeGreaterThan(LITTLE_MEMORY)
   })
 
+  // Users store such numbers, so never change them.
+  it.each([
+    ["0.18.0", [0, 749, 1844, 5309, 837], [89, 41, 83, 65]],
+    ["0.19.0", [753527174, 589667097440, 30683383862962, 17541191653155, 738225862519], [45, 45, 79, 79]],
+  ])("replays the numbers that release %s printed", (_, replay, xs) => {
+    const { properties: [{ trace, verdict }] } = fuzzed(counter, { replay })
+    expect(verdict).toBe("violated")
+    expect(trace?.steps.slice(1).map(({ parameters }) => parameters["x"])).toEqual(xs)
+  })
+
   it("replays a walk from one of many initial states", () => {
     const many = model({
       name: "many",
@@ -84,11 +94,11 @@ describe("a wide action", () => {
     const properties = { diagonal: reachable((s) => s.n === 1) }
     const report = fuzzed(square(WIDE, (n, x, y) => x === y && x > 200 ? 1 : n ^ 2, properties), { walks: 200 })
     expect(report).toMatchObject({ walks: 200, properties: [{ verdict: "holds" }] })
-    expect(JSON.stringify(report.remarks)).toMatch(/ of 200 walks skipped memoisation/)
+    expect(JSON.stringify(report.remarks)).toMatch(/ of 200 walks skipped memoisation.*sample of the arguments of put/)
     expect(report.peakMemoryBytes).toBeLessThan(LITTLE_MEMORY)
   })
 
-  slow("is bound to confirm a deadlock", () => {
+  slow("is bound to find a deadlock", () => {
     const stuck = square(WIDE, (n) => n < 2 && n + 1, { live: deadlockFree() })
     expect(fuzzed(stuck, { walks: 4 }).verdict).toBe("violated")
   })
@@ -96,6 +106,11 @@ describe("a wide action", () => {
   slow("is bound if its guard accepts few combinations", () => {
     const rare = square(WIDE, (n, x, y) => x === 7 && y === n + 1 && n + 1, { low: always((s) => s.n < 2) })
     expect(fuzzed(rare, { walks: 3 }).verdict).toBe("violated")
+  })
+
+  slow("is bound if its guard accepts few combinations only in later states", () => {
+    const next = (n: number, x: number, y: number) => (n === 0 || (x === 7 && y === n)) && n + 1
+    expect(fuzzed(square(WIDE, next, { low: always((s) => s.n < 4) })).verdict).toBe("violated")
   })
 })
 
@@ -133,7 +148,7 @@ slow("a direct walk of a random model has the states and verdicts of the compile
         .filter(([, one]) => one.about === "states" && Object.keys(one.parameters).length === 0)
       const model = { ...whole, properties: Object.fromEntries(properties) }
       const [scheduler, walker] = [new DrawingScheduler(model), new Walker(model)]
-      scheduler.walk(seed, 20, 0)
+      scheduler.walk(seed, 20)
       const { path, state, violated } = scheduler.direct
       const { length, violation } = replayed(walker, walker.seedFor(scheduler.start), path)
       expect([length, violation === undefined]).toEqual([path.length, violated === undefined])

@@ -174,6 +174,12 @@ describe("a violation that a walk has found", () => {
     },
   )
 
+  it("ends the time slice, since the command may terminate a search that is still shortening it", () => {
+    const search = new WalkSearch(counter)
+    expect(search.run(3_600_000)).toBe(false)
+    expectReplayed(search.report())
+  })
+
   it("is reported if shortening it reaches the memory limit", () => {
     const reports = range(5, 20).map((part) => walked(counter, { memory: whole.peakMemoryBytes * part / 20 }))
     const cut = reports.filter(({ stopped, walks }) => stopped === "memory" && walks === whole.walks)
