@@ -26,6 +26,8 @@ describe("a checkpoint of a user's file whose model has gained properties", () =
 
   beforeEach(async () => {
     writeFileSync(file, "// unchanged\n")
+    // Other test files in this process have loaded files, and deleted them since.
+    loadedFiles.clear()
     loadedFiles.add(file)
     const checkpoint = { folder, given: commandIdentity(selected, {}) }
     await Effect.runPromise(check(withoutProperties(toggle, ["builtIn", "own"]), { checkpoint, maxDepth: 1 }))
