@@ -54,6 +54,7 @@ export const ruleInvariants = <S>(
 export const ruleDuties = <S>(language: Pick<Language<StepRuleVariables>, "always">, rules: Rules<S>): Properties =>
   Record.map(ruleInvariants(language, rules), (invariant, rule) => ({
     ...invariant,
+    isDuty: true,
     breachOf: ({ conduct }: AnyState, process: string): string | undefined =>
       conduct[process]?.includes(rule) ? "violated this duty in the last step" : undefined,
   }))

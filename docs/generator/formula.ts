@@ -6,7 +6,7 @@
  */
 import ts from "typescript"
 import type { Property } from "../../src/index.ts"
-import { isDuty, PREMISE } from "../../src/model/properties/property.ts"
+import { PREMISE } from "../../src/model/properties/property.ts"
 
 /** The predicate uses a construct that has no notation. */
 class Untranslatable extends Error {}
@@ -233,8 +233,8 @@ const bodyOf = (property: Property): string => {
 
 /** The formula of a property; undefined if its predicate uses a construct that has no notation, or is too long. */
 export const formulaOf = (property: Property): string | undefined => {
-  // All duties have the same predicate, which only asks their monitor or look-ahead.
-  if (isDuty(property)) return undefined
+  // These duties all have the same predicate, which only asks their monitor or look-ahead.
+  if ("breachOf" in property) return undefined
   try {
     const bound = "parameters" in property ? Object.keys(property.parameters) : []
     const quantifier = bound.length === 0 ? "" : `${property.sought === "example" ? "∃" : "∀"} ${bound.join(", ")} : `

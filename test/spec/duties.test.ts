@@ -16,6 +16,7 @@ import { sendsOnly } from "../../spec/duties.ts"
 import { dutyInvariants, withDuties } from "../../spec/monitor.ts"
 import { fulfils } from "../../spec/postconditions.ts"
 import { ruleDuties, type Rules, ruleViolations } from "../../spec/step-rules.ts"
+import { waits } from "../../spec/timer-discipline.ts"
 import {
   type AnyModel,
   ignore,
@@ -160,5 +161,26 @@ describe("a declared duty", () => {
     const statesWith = (options: CheckOptions): number =>
       outcomeOf(withoutProperties(whole, others), options).report.distinct
     expect(statesWith({ reduce: true })).toBeLessThan(statesWith({}) / 2)
+  })
+})
+
+describe("a timer that a process should not have, or lacks", () => {
+  const timed = machine({ durable: { isBusy: Schema.Boolean }, messages: Message, timers: ["retry"] })
+  const textOf = (isBusy: boolean, setsTimer: boolean): string => {
+    const worker = timed.process({
+      initial: { isBusy },
+      start: (state) => setsTimer ? timed.next(state, timed.setTimer("retry")) : timed.next(state),
+      receive: {},
+      timers: { retry: () => ignore },
+    })
+    const made = system({ name: "timed", processes: [named("worker", worker)], network: unordered() })
+    const timers = waits<{ readonly isBusy: boolean }>(made, ["worker"], ({ isBusy }) => isBusy ? ["retry"] : [])
+    return outcomeText(outcomeOf(made.model({ timers })), plain)
+  }
+
+  it.each([true, false])("is reported as a duty (busy: %s)", (isBusy) => {
+    const text = textOf(isBusy, !isBusy)
+    expect(text).toContain("violated   timers (always for name: worker")
+    expect(text).toContain("guarantees may still hold")
   })
 })
