@@ -5,7 +5,7 @@
  */
 import { FAILURE_KINDS, kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
-import { isDuty } from "../../src/model/properties/property.ts"
+import { isDuty } from "../../src/model/properties/duty.ts"
 import { BUG, citationsOf, type CitedBug, type CitedProperty, PROPERTY } from "./citations.ts"
 import { blocks, headed, labelled, list, literalWithCode, unwrapped } from "./markdown.ts"
 import { counted, proseMarkup, type Section, section } from "./markup.ts"
