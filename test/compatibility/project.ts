@@ -19,6 +19,7 @@ const ENTRY_POINTS = {
   consensus: "src/consensus/index.ts",
   lock: "src/lock/index.ts",
   oracle: "model-check/oracle/index.ts",
+  proof: "model-check/proof/index.ts",
   replication: "src/replication/index.ts",
   service: "src/service/index.ts",
 }

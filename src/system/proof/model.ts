@@ -94,23 +94,17 @@ const concreteOf = (s: AnyState): ConcreteState => ({
 })
 
 /**
- * The model of an instance.
- *
- * @param isDeployed - whether it keeps the rules and inputs that the model of a system may omit. The prover needs them,
- *   since it translates the processes as they are deployed.
+ * The model of an instance. It keeps the rules and inputs that the model of a system may omit, since the prover
+ * translates the processes as they are deployed.
  */
-export const instanceModel = (
-  name: string,
-  { statements, system: given }: ProofInstance,
-  { isDeployed = false } = {},
-): AnyModel => {
+export const instanceModel = (name: string, { statements, system: given }: ProofInstance): AnyModel => {
   const models = new SystemModels({
     ...definitionOf(name, given),
     ...(given.recovery !== false && {
       processes: given.processes.map(({ name, process }) => named(name, withCrashInput(process))),
       ghosts: seeingRestarts(given.ghosts ?? {}),
     }),
-  }, isDeployed)
+  }, true)
   const { always, step } = models.language
   const view = viewsOf(given)
   const made = models.model(Record.map(statements, (statement, name) => {

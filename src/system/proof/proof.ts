@@ -35,8 +35,7 @@ export interface Proof {
   readonly summary: () => ProofSummary
   /**
    * A finite instance for the model checker, with the claims and lemmas as properties. Sizes and integers that are not
-   * given are small: 2, or the least allowed value. Like any model of a system, it may omit some rules and inputs of
-   * Raft and Multi-Paxos servers. `prove` omits none.
+   * given are small: 2, or the least allowed value.
    */
   readonly model: (values?: InstanceValues) => AnyModel
 }

@@ -24,6 +24,6 @@ it("the prover's finite instances run every rule of a deployment", async () => {
   expect(await exploreInstance(unpaced, 2, LIMITS)).toMatchObject({ violated: "unmarked" })
 })
 
-it("a proof's public model keeps the rules of 0.11.0, on which its checkpoints and traces depend", () => {
-  expect(Effect.runSync(check(unpaced.model(2), LIMITS)).verdict).toBe("incomplete")
+it("a proof's public model runs them too", () => {
+  expect(Effect.runSync(check(unpaced.model(2), LIMITS)).verdict).toBe("violated")
 })
