@@ -14,11 +14,15 @@ import type { AnyModel } from "../../src/index.ts"
 import { getOrInsert } from "../../src/model/values/lookup.ts"
 import { type Bug, planted } from "./planted-bug.ts"
 
-/** Each call of `run` makes one walk, until there is a counterexample to shrink, which would take long. */
+/** Ends at the first violation, without shrinking its counterexample, which would take long. */
 const failsWalk = (model: AnyModel, options: WalkOptions): boolean => {
   const search = new WalkSearch(model, options)
-  for (let walks = 0; !search.run(0); walks++) if (search.progress().walks === walks) return true
-  return search.report().verdict === "violated"
+  const isViolated = (): boolean => search.report().verdict === "violated"
+  // A report is costly, so it waits for a turn that is no requested walk: either shrinking, or an extra walk.
+  for (let before = search.progress().walks; !search.run(0); before = search.progress().walks) {
+    if (search.progress().walks === before && isViolated()) return true
+  }
+  return isViolated()
 }
 
 /** Whether the search or the walks of a configuration violate a property of a model. */
