@@ -67,7 +67,7 @@ describe("a learner who crashes the leader", () => {
     expect(unsent?.sentence).toMatch(/^s1 crashed before sending “\w+” to \w+\.$/)
   })
 
-  it("is told which bound ends Raft's run", async () => {
+  it("learns which bound ends Raft's run", async () => {
     const { explorer, way } = await opened("replication/raft-cluster")
     expect(explorer.sceneAt(way).limits).toBeUndefined()
     const { limits } = playedOut(explorer, [...way, "crash(s1)"])
