@@ -8,10 +8,12 @@ import type { SimulationWarning } from "./base/simulation-warning.ts"
 import { FAULTS } from "./scheduling/options.ts"
 import type { Progress } from "./search/progress.ts"
 
-/** Whether a limit may have ended the search before it has tried a fault. */
+/**
+ * Whether a limit may have ended the search before it has tried a fault. An exhaustive search without a bound has seen
+ * little beyond the plain schedule, so it cannot tell that a fault is impossible.
+ */
 const isUntried = ({ bound, offered, session: { settings } }: Progress, fault: typeof FAULTS[number]): boolean =>
-  // A duplicate is chosen in the middle of a step.
-  settings.search === "random" && fault !== "duplicate" ? offered.has(fault) : !bound
+  offered.has(fault) || (settings.search !== "random" && !bound)
 
 const unusedBudgets = (progress: Progress, limit: string | undefined): ReadonlyArray<SimulationWarning> => {
   const { faults, session: { settings } } = progress

@@ -46,7 +46,7 @@ export class BudgetedTransport extends Transport {
 
   #spends(fault: "duplicate" | "late", { caller }: Packet): boolean {
     const { controller } = this
-    if (caller.isReliable || controller.agenda.budgets[fault] === 0 || controller.pick(2) === 0) return false
+    if (caller.isReliable || controller.agenda.budgets[fault] === 0 || controller.pick(2, fault) === 0) return false
     controller.agenda.budgets[fault]--
     controller.injected(fault, caller.name)
     return true

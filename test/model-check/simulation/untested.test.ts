@@ -66,6 +66,29 @@ describe("a budget", () => {
   it("passes if a limit comes before its fault", async () => {
     expect(await lenientOutcome(saving(), { faults: { crash: 1 }, maxExecutions: 1 })).toBe("passes")
   })
+
+  it("of duplicates passes a random search only if that could have chosen one", async () => {
+    const calling = (options?: ProcessOptions): Scenario => (world) => {
+      const { remote } = world.node("n", () => ({ save: ignore }))
+      for (const name of ["a", "b"]) world.process(name, () => remote.save(), options)
+    }
+    const options = { search: "random", faults: { duplicate: 1 } } as const
+    expect(await lenientOutcome(calling({ reliable: true }), { ...options, maxExecutions: 10 }))
+      .toContain("pass { faults: { duplicate: 0 } }")
+    expect(await lenientOutcome(calling(), { ...options, maxExecutions: 1 })).toBe("passes")
+  })
+
+  it.each([{ maxExecutions: 1 }, { maxDeviations: 1 }])(
+    "passes under %o if its fault needs another deviation first",
+    async (limit) => {
+      const scenario: Scenario = (world) => {
+        const save = world.remote("db", async () => {})
+        world.process("a", () => save(), { reliable: true })
+        world.process("b", async () => world.choose("saves", [false, true]) && save().catch(ignore))
+      }
+      expect(await lenientOutcome(scenario, { faults: { lost: 1 }, ...limit })).toBe("passes")
+    },
+  )
 })
 
 describe("a handler in a search with crashes", () => {
