@@ -13,6 +13,7 @@ import { encode } from "../../src/model/values/encoding.ts"
 import type { Variables } from "../../src/model/variables/variable.ts"
 import { key } from "../engine/state/fingerprint.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
+import { requireStatedRules } from "../engine/unstated-rules.ts"
 import type { CoverageGaps } from "../oracle/traces/trace-coverage.ts"
 import { showAction } from "../report/text/value.ts"
 import { type ObservingActions, performStep } from "./perform-step.ts"
@@ -103,6 +104,7 @@ export const commandsOf = <V extends Variables, A, S>(
   actions: ObservingActions<V, A, S>,
 ): ModelCommands<S> => {
   rejectSystem("commandsOf(…)", model)
+  requireStatedRules(model)
   const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
   const coverage = new WalkCoverage(compiled.model, () => compiled.transitions.milestones)
   const stateOf = ({ start, steps }: ModelRun): CompiledState => steps.at(-1)?.state ?? start

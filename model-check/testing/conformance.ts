@@ -19,6 +19,7 @@ import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import { shrinkTrials } from "../../src/model/values/shrink.ts"
 import type { Plain, Variables } from "../../src/model/variables/variable.ts"
 import { attempt, emptyReport } from "../check/check.ts"
+import { requireStatedRules } from "../engine/unstated-rules.ts"
 import { GuidedWalker, numbersOf } from "../engine/walk/guided-walk.ts"
 import { validateWalks } from "../engine/walk/walk-search.ts"
 import type { CoverageGaps } from "../oracle/traces/trace-coverage.ts"
@@ -328,6 +329,7 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
     const depth = options.depth ?? (model.processes === undefined ? DEPTH : SYSTEM_DEPTH)
     const walked = { ...withoutView(model), properties: {} }
     const guided = yield* runEngine(model, () => {
+      requireStatedRules(model)
       validate(model, options)
       return new GuidedWalker(walked, Infinity, undefined, true)
     })

@@ -13,6 +13,7 @@ import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import type { Variables } from "../../src/model/variables/variable.ts"
 import { CompiledModel, type CompiledState } from "../engine/step/compiled-model.ts"
+import { requireStatedRules } from "../engine/unstated-rules.ts"
 import { Expected } from "../oracle/traces/expected-event.ts"
 import { mismatches, observable, type ObservedState } from "./observation.ts"
 
@@ -81,6 +82,7 @@ const INITIAL = 0
  */
 export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObject<V, A> => {
   rejectSystem("objectOf(…)", model)
+  requireStatedRules(model)
   const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
   const states: Array<ReadonlyArray<CompiledState>> = []
   const numbers = new Map<string, number>()

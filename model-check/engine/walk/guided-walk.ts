@@ -17,6 +17,7 @@ import { knownOptions } from "../../../src/model/validation/options.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
+import { requireStatedRules } from "../unstated-rules.ts"
 import { BurstWalker } from "./burst-walk.ts"
 import { draw } from "./random.ts"
 import { type Segments, SLOW } from "./rendezvous.ts"
@@ -202,7 +203,7 @@ export class GuidedWalker {
  * @returns a function that makes a walk from `choices`: a swarm seed, and then one integer per step. That also limits
  *   the walk's length, including the steps that it replays. A walk depends on earlier walks, so use its `segments` to
  *   reproduce it. The function throws a ModelError if the model is invalid.
- * @throws a ModelError if an initial state is invalid.
+ * @throws a ModelError if an initial state is invalid, or if a shipped protocol needs its rules stated, as for `check`.
  *
  * @example
  * ```ts
@@ -223,6 +224,7 @@ export const guidedWalks = (
   options: { readonly bursts?: boolean; readonly slows?: boolean } = {},
 ): (choices: ReadonlyArray<number>) => GuidedWalk => {
   const { bursts = false, slows = false } = knownOptions("guidedWalks", options, ["bursts", "slows"])
+  requireStatedRules(model)
   const guided = bursts
     ? new BurstWalker(new RenewingWalker(model))
     : new GuidedWalker(model, Infinity, undefined, false, slows)

@@ -4,6 +4,7 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
+import { requireStatedRules } from "../unstated-rules.ts"
 import type { Segments } from "./rendezvous.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
 import type { Walk } from "./walk.ts"
@@ -20,7 +21,7 @@ import type { Walk } from "./walk.ts"
  *   makes some actions rarer, and each further choice takes a step. The very first choice also selects the initial
  *   state. The walk ends when the choices run out, a property is violated, or no step changes the state. The function
  *   throws a ModelError if the model is invalid.
- * @throws a ModelError if an initial state is invalid.
+ * @throws a ModelError if an initial state is invalid, or if a shipped protocol needs its rules stated, as for `check`.
  *
  * @example
  * ```ts
@@ -52,6 +53,7 @@ import type { Walk } from "./walk.ts"
  * @category Fuzzing
  */
 export const walks = (model: AnyModel): (...segments: Segments) => Walk => {
+  requireStatedRules(model)
   const walkers = new RenewingWalker(model)
   return (...segments) => walkers.next().walk(segments)
 }

@@ -9,7 +9,7 @@ import { type AnyModel, isModel, type PlainStateOf } from "../../../src/model/mo
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { invalid, oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
-import { requireStatedRules } from "../../check/unstated-rules.ts"
+import { requireStatedRules } from "../../engine/unstated-rules.ts"
 import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
 import { ProfileFuzzer } from "../../engine/walk/profile-fuzzer.ts"
@@ -221,11 +221,12 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
   }
 }
 
-/** Rejects arguments that the compiler would, for callers without one. */
+/** Rejects a model with unstated rules, and arguments that the compiler would, for callers without one. */
 export const validateArguments = (caller: string, model: unknown, options: BehaviourOptions): void => {
   if (!isModel(model)) {
     throw invalid(`${caller}(…) takes a model; for a system, pass system.model(properties)`)
   }
+  requireStatedRules(model)
   withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided", "mustReach", "scheduler"])
   validateFlags({ guided: options.guided ?? false }, ["guided"])
   oneOf("scheduler", options.scheduler ?? "swarm", ["swarm", "rounds"])
@@ -268,6 +269,5 @@ export const behaviours = <M extends AnyModel>(
   options: BehaviourOptions = {},
 ): FuzzedBehaviours<PlainStateOf<M>> => {
   validateArguments("behaviours", model, options)
-  requireStatedRules(model)
   return new BehaviourArbitrary(model, options) as FuzzedBehaviours<any>
 }

@@ -6,7 +6,7 @@
  * likewise restart replication, and empty heartbeats and no-ops both cause such rejections.
  *
  * Only the shipped configurations, the explorer and stored searches run such a model. A user's new check must state
- * these rules: see `model-check/check/unstated-rules.ts`.
+ * these rules: see `model-check/engine/unstated-rules.ts`.
  *
  * @module
  */

@@ -1,11 +1,15 @@
-import { Effect } from "effect"
+import { Effect, Record } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
+import { guidedWalks } from "../../../../model-check/engine/walk/guided-walk.ts"
+import { walks } from "../../../../model-check/engine/walk/walks.ts"
 import { Explorer } from "../../../../model-check/explorer/explorer.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { countingOnRepeats } from "../../../../model-check/suites/repeats.ts"
 import { restricted } from "../../../../model-check/suites/restriction.ts"
 import { behaviours } from "../../../../model-check/testing/fast-check/behaviours.ts"
+import { commands } from "../../../../model-check/testing/fast-check/commands.ts"
+import { assertConforms, commandsOf, objectOf } from "../../../../model-check/testing/testing.ts"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
 import { type AnyModel, fifo, system, unordered } from "../../../../src/index.ts"
@@ -62,8 +66,24 @@ describe("paced retransmission under unbounded duplication", () => {
     expect(message).toContain("pass the protocol { pacedRetransmission: false }")
   })
 
-  it("must be stated before fast-check generates behaviours", () => {
-    expect(() => behaviours(serviceWith().model())).toThrow("pass the protocol { pacedRetransmission: false }")
+  const actionsOf = (model: AnyModel) => Record.map(model.actions, () => () => ({}))
+
+  it.each(Object.entries<(model: AnyModel) => unknown>({
+    behaviours,
+    walks,
+    guidedWalks,
+    objectOf,
+    commands: (model) => commands(model, actionsOf(model)),
+    commandsOf: (model) => commandsOf(model, actionsOf(model)),
+  }))("must be stated for %s", (_, use) => {
+    expect(() => use(serviceWith().model())).toThrow("pass the protocol { pacedRetransmission: false }")
+    for (const pacedRetransmission of [false, true]) use(serviceWith({ pacedRetransmission }).model())
+  })
+
+  it("must be stated for conforms", async () => {
+    const model: AnyModel = serviceWith().model()
+    const test = assertConforms(model, { system: () => ({}), actions: actionsOf(model), observe: () => ({}), walks: 1 })
+    await expect(test).rejects.toThrow("pass the protocol { pacedRetransmission: false }")
   })
 
   it("need not be stated to find a path in the explorer", async () => {
