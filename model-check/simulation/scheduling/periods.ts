@@ -8,7 +8,7 @@ import type { PendingTimer } from "../base/actor.ts"
 import type { Agenda, Choice } from "./agenda.ts"
 
 /** The longest timer that counts as a poll or as maintenance, in milliseconds. */
-const SHORT = 60_000
+export const SHORT = 60_000
 
 /** In milliseconds: the clock skips `after`, and then runs for `length`. */
 export interface Period {

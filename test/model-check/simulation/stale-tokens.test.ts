@@ -76,7 +76,9 @@ describe("a token of 0.18.0 with a plan for its timers", () => {
     (await tokenOf(counter({}))).replace(/^11::\w+:/, `10::${plan}:`)
 
   it.each([
-    ["8:t-1i0g.9x----9x.a2", "world.runFor(31000, { after: 70000 })"],
+    ["7:t-1i0g.9x---", "world.runFor(61000, { after: 70000 })"],
+    ["8:t-1i0g.9x----9x.a2", "world.runFor(101000)"],
+    ["8:t-1ffuo0.9x----9x.a2", "world.runFor(3631000, { after: 82800000 })"],
     ["9:t-1i0g.9x-----9x", "world.runFor(101000)"],
   ])("is searched for the time that it implies, which the result asks to state: %s", async (plan, call) => {
     expect(await simulate(counter({}), { replay: await withPlan(plan) })).toMatchObject({

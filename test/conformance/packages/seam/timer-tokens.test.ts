@@ -23,8 +23,10 @@ it.each(storedBy("0.11.0"))("a token of 0.11.0 shows its race: $scenario $replay
   expect(await real.keys.get("count")).toBe(RACED[scenario])
 })
 
-it.each(storedBy("0.18.0"))("a token with a guessed time shows its race: $scenario", async (stored) => {
-  const scenarios = await import(fileOf("0.18.0/timer-scenarios.mjs").href)
+const guessed = ["0.12.0", "0.18.0"].flatMap((release) => storedBy(release).map((token) => ({ release, ...token })))
+
+it.each(guessed)("a token of $release with a guessed time shows its race: $scenario", async (stored) => {
+  const scenarios = await import(fileOf(`${stored.release}/timer-scenarios.mjs`).href)
   let count: number | undefined
   const scenario = scenarios[stored.scenario](servers, (refunds: number) => count = refunds)
   const { verdict, warnings } = await simulate(scenario, { ...LIMITS, replay: stored.replay })
