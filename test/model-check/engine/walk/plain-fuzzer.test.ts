@@ -139,6 +139,18 @@ slowGroup("the extra walks of a plain model", () => {
   })
 })
 
+it("a direct walk shows an update function the state before its step, and passes it the earlier writes", () => {
+  const { action, model, sequence } = variables({ x: range(0, 9), y: range(0, 9) })
+  const swapping = model({
+    name: "swapping",
+    initial: { x: 1, y: 2 },
+    actions: { swap: action((s) => sequence({ x: () => s.y, y: () => s.x }, { x: (x) => x + s.x })) },
+  })
+  const scheduler = new DrawingScheduler(swapping)
+  scheduler.walk(0, 2)
+  expect({ ...scheduler.direct.state.view }).toEqual({ x: 4, y: 3 })
+})
+
 slow("a direct walk of a random model has the states and verdicts of the compiled model", () => {
   const seen = { steps: 0, violations: 0 }
   fc.assert(
