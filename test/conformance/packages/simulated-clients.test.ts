@@ -323,15 +323,20 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     expect(replies).toEqual([null, "1", expect.stringMatching(/is closed/), "1"])
   })
 
-  it("takes a client that the setup creates", async () => {
+  it.each(["before", "after"])("takes a client that the setup creates, with a teardown %s", async (order) => {
+    const created: Array<any> = []
     const { verdict } = await simulate(async (world) => {
-      const own = world.redis(await library.connect(server))
-      world.teardown(() => own.quit())
+      const own = await library.connect(server)
+      created.push(own)
+      if (order === "before") world.teardown(() => own.quit())
+      world.redis(own)
+      if (order === "after") world.teardown(() => own.quit())
       await own.del("key")
       for (const name of "ab") world.process(name, () => own.incr("key"))
       return async () => await own.get("key") === "2"
     })
     expect(verdict).toBe("holds")
+    await expect.poll(() => created.filter((own) => own.isOpen ?? own.status !== "end").length).toBe(0)
   })
 
   it("loses a request or a reply, and a transaction only as a whole", async () => {
