@@ -88,6 +88,21 @@ describe("an unmarked database is rejected", () => {
     })))
 })
 
+it("the check of the marks closes the clients of an interrupted setup, but not a shared one", async () => {
+  const created: Array<Client> = []
+  const { verdict } = await simulate(async (world) => {
+    world.redis(marked, { name: "shared" })
+    for (const name of ["first", "second"]) {
+      created.push(await connect(2))
+      world.redis(created.at(-1)!, { name })
+    }
+    const own = created.slice(-2)
+    world.teardown(() => Promise.all(own.map((client) => client.close())))
+    world.process("a", () => marked.get("key"))
+  }, LIMITS)
+  expect([verdict, created.filter(({ isOpen }) => isOpen).length, marked.isOpen]).toEqual(["holds", 0, true])
+})
+
 describe("assertDisposable", () => {
   it("accepts a database only once it has the mark that the error gives", async () => {
     await assertDisposable(urlOf(1))
