@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { expectedOfShipped, expectedUnder, optionsFor } from "../../../model-check/check/configured-search.ts"
+import { expectedUnder, optionsFor, withOptionalWitnesses } from "../../../model-check/check/configured-search.ts"
 import { TwoPhase } from "../../../spec/tla/index.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { unordered } from "../../../src/index.ts"
@@ -25,5 +25,5 @@ it.each(
   ] as const,
 )("a shipped configuration must reach its witnesses only in its own walks: %j", (requested, mustReach) => {
   const expected = { verdict: "holds", fuzz: { walks: 5, depth: 5, seed: 3 } } as const
-  expect("fuzz" in expectedOfShipped(expected, optionsFor(expected, requested))).toBe(mustReach)
+  expect("fuzz" in withOptionalWitnesses(expected, optionsFor(expected, requested))).toBe(mustReach)
 })
