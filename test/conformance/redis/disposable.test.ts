@@ -103,6 +103,17 @@ it("the check of the marks closes the clients of an interrupted setup, but not a
   expect([verdict, created.filter(({ isOpen }) => isOpen).length, marked.isOpen]).toEqual(["holds", 0, true])
 })
 
+it("the check of the marks closes no shared client of a setup that chooses among several", async () => {
+  const pair = await Promise.all([connect(2), connect(2)])
+  onTestFinished(() => pair.forEach((client) => client.destroy()))
+  const { verdict } = await simulate((world) => {
+    const clients = world.choose("servers", [1, 2]) === 1 ? [marked] : pair
+    clients.forEach((client, at) => world.redis(client, { name: `redis${at}` }))
+    world.process("a", () => clients[0].get("key"))
+  }, LIMITS)
+  expect([verdict, ...pair.map(({ isOpen }) => isOpen)]).toEqual(["holds", true, true])
+})
+
 describe("assertDisposable", () => {
   it("accepts a database only once it has the mark that the error gives", async () => {
     await assertDisposable(urlOf(1))
