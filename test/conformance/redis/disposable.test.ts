@@ -50,6 +50,15 @@ describe("an unmarked database is rejected", () => {
       world.process("a", () => {})
     }, LIMITS)))
 
+  it("by world.remote with the setup's own client, although another declaration then restarts the setup", () =>
+    assertRefused(simulate(async (world) => {
+      const client = await connect(0)
+      world.teardown(() => client.destroy())
+      const redis = world.remote("cache", client)
+      world.server(urlOf(1))
+      world.process("a", () => redis.del("cart"))
+    }, LIMITS)))
+
   it("by world.redis, before the setup's own client can clear it", async () => {
     const client = await connect(0)
     onTestFinished(() => client.destroy())
