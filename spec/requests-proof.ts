@@ -53,27 +53,28 @@ const anyServer = (clients: Processes, servers: ReadonlyArray<string>, numbers: 
 }
 
 /** The definition for one client of each kind, given the servers and operations. `options` is for the scope. */
-export const requestsAreAsked = (
-  options: string,
-  clientsOf: (servers: ReadonlyArray<string>, operations: ReadonlyArray<Schema.Json>) => Processes,
-): ProofDefinition =>
-(any) => {
-  const servers = any.names("s", "servers")
-  any.fixed("options", options)
-  // Only null exposes a `??`, and only another falsy value exposes `|| null`.
-  const clients = clientsOf(servers, [null, 0, ...any.names("o", "operations")])
-  const watched = clients.map(({ name }) => name)
-  const server = anyServer(clients, servers, range(0, any.integer("largestNumber", 1)))
-  const language = any.system({
-    processes: [...clients, ...servers.map((name) => named(name, server))],
-    ghosts: { operationIsGiven: hasHeld(watched, operationIsGiven) },
-  })
-  return {
-    operationIsGiven: ruleClaim(
-      language,
-      watched,
-      "operationIsGiven",
-      "A client stores and requests only the operation that it was last asked to run.",
-    ),
+export const requestsAreAsked =
+  (
+    options: string,
+    clientsOf: (servers: ReadonlyArray<string>, operations: ReadonlyArray<Schema.Json>) => Processes,
+  ): ProofDefinition =>
+  (any) => {
+    const servers = any.names("s", "servers")
+    any.fixed("options", options)
+    // Only null exposes a `??`, and only another falsy value exposes `|| null`.
+    const clients = clientsOf(servers, [null, 0, ...any.names("o", "operations")])
+    const watched = clients.map(({ name }) => name)
+    const server = anyServer(clients, servers, range(0, any.integer("largestNumber", 1)))
+    const language = any.system({
+      processes: [...clients, ...servers.map((name) => named(name, server))],
+      ghosts: { operationIsGiven: hasHeld(watched, operationIsGiven) },
+    })
+    return {
+      operationIsGiven: ruleClaim(
+        language,
+        watched,
+        "operationIsGiven",
+        "A client stores and requests only the operation that it was last asked to run.",
+      ),
+    }
   }
-}

@@ -44,8 +44,7 @@ news.addEventListener("error", () => { document.getElementById("over").hidden = 
 news.addEventListener("open", () => { document.getElementById("over").hidden = true })`
 
 /** The page's skeleton. Server-sent events fill in its parts. */
-export const page = (title: string): string =>
-  `<!doctype html>
+export const page = (title: string): string => `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">

@@ -89,11 +89,11 @@ const groupedIndex = (modules: ReadonlyArray<ModulePages>): Omit<ApiReference, "
 <p class="lead">The entry points are grouped by task. To write a model, start with the <a href="touchstone.html#essentials">essentials of <code>touchstone</code></a>.</p>
 ${groups.map((group) => `<h2 id="${slug(group)}">${group}</h2>${list(group)}`).join("\n")}
 ${
-      advancedSection(
-        "The low-level API, checks on a cluster, fault injection, and ported specifications.",
-        list(ADVANCED),
-      )
-    }`,
+  advancedSection(
+    "The low-level API, checks on a cluster, fault injection, and ported specifications.",
+    list(ADVANCED),
+  )
+}`,
   }
   return {
     pages: [index, ...modules.flatMap(({ categories, index }) => [index, ...categories])],
@@ -129,8 +129,8 @@ const categoryPage = (
     description: `${category}: the API reference of ${name}.`,
     body: `<p class="quiet"><a href="../${modulePath(name)}">${name}</a></p><h1>${escaped(category)}</h1>
 <div class="prose api">${guaranteesMarkup(name, entries, subjects)}${aboutOf(api, module, category)}${
-      entries.map((entry) => api.markup(entry)).join("\n")
-    }</div>`,
+  entries.map((entry) => api.markup(entry)).join("\n")
+}</div>`,
     outline: entries.map(({ anchor, name }) => ({ id: anchor, title: name })),
     search: entries.flatMap((entry) => api.search(entry)),
   }

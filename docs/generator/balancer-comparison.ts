@@ -24,29 +24,31 @@ const controls = (
   selected: ReadonlyArray<string>,
   incident: Scenario["incident"],
   weights: ReadonlyArray<number>,
-): string =>
-  `<div class="load-charts"><form>
+): string => `<div class="load-charts"><form>
 <div><label>Backends <input type="range" name="backends" min="2" max="${MAX_BACKENDS}" value="4"><output></output></label>
 <label>Load, % of capacity <input type="range" name="utilisation" min="30" max="95" step="5" value="70"><output></output></label>
 <label>b1 <select name="incident">${
-    Object.entries(INCIDENTS).map(([value, text]) =>
-      `<option value="${value}"${value === incident ? " selected" : ""}>${text}</option>`
-    ).join("")
-  }</select></label>
+  Object.entries(INCIDENTS).map(([value, text]) =>
+    `<option value="${value}"${value === incident ? " selected" : ""}>${text}</option>`
+  ).join("")
+}</select></label>
 <button type="button" name="reseed">New requests</button></div>
 <div role="group" aria-label="Weights">Weights ${
-    Array.from({ length: MAX_BACKENDS }, (_, index) =>
+  Array.from(
+    { length: MAX_BACKENDS },
+    (_, index) =>
       `<label><span class="swatch b${index + 1}"></span>b${
         index + 1
-      } <input type="number" name="weight" min="1" max="10" required value="${weights[index] ?? 1}"></label>`).join("")
-  }</div>
+      } <input type="number" name="weight" min="1" max="10" required value="${weights[index] ?? 1}"></label>`,
+  ).join("")
+}</div>
 <details class="change"><summary>Algorithms</summary><div>${
-    Object.entries(ALGORITHMS).map(([name, [title]]) =>
-      `<label><input type="checkbox" name="algorithm" value="${name}"${
-        selected.includes(name) ? " checked" : ""
-      }>${title}</label>`
-    ).join("")
-  }</div></details>
+  Object.entries(ALGORITHMS).map(([name, [title]]) =>
+    `<label><input type="checkbox" name="algorithm" value="${name}"${
+      selected.includes(name) ? " checked" : ""
+    }>${title}</label>`
+  ).join("")
+}</div></details>
 </form><div class="charts"><noscript>The charts need JavaScript.</noscript></div></div>`
 
 /** The path of the page with all algorithms. */

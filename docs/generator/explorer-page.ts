@@ -28,8 +28,7 @@ const suiteOptions = (subjects: ReadonlyArray<Subject>): string =>
     }</optgroup>`
   ).join("")
 
-const setup = (subjects: ReadonlyArray<Subject>): string =>
-  `<form id="setup">
+const setup = (subjects: ReadonlyArray<Subject>): string => `<form id="setup">
   <select id="suite" aria-label="Protocol">${suiteOptions(subjects)}</select>
   <select id="configuration" aria-label="Configuration"></select>
   <span id="constants"></span>

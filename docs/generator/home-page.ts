@@ -93,32 +93,32 @@ ${LIVE_FIGURE}
 <h2 id="read">Read a protocol</h2>
 <p>Each page has the algorithm, the evidence, and the assumptions under which each property holds. These are the
 core protocols, which are all model checked and fuzzed; the index has <a href="specifications/index.html">all ${
-    subjects.filter(({ suite }) => suite !== undefined).length
-  } protocols and specifications</a>.</p>
+  subjects.filter(({ suite }) => suite !== undefined).length
+} protocols and specifications</a>.</p>
 <div class="references">${render(referenceTable({ ofSuite: (name) => pathOf({ name }), ofGuide: guidePath }))}</div>
 <p>The pages draw counterexamples as sequence diagrams, and you can step through any run in the <a href="explore.html">explorer</a>.
 Here a lock server fails before it has replicated a grant, and <a href="${
-    pathOf({ name: SHOWN.suite })
-  }">two clients hold the lock</a>.</p>
+  pathOf({ name: SHOWN.suite })
+}">two clients hold the lock</a>.</p>
 <div class="shown">${traceMarkup(shownDiagram(subjects))}</div>
 <h2 id="test">Test your code</h2>
 <p id="install">After <code>npm ci</code> in a checkout of Touchstone, create a project, and run the commands below in it: the npm package named
 <code>touchstone</code> is unrelated. The ${link("getting-started", "installation guide")} covers existing projects.</p>
 ${quoted(guides, "touchstone init", 1)}
 <p>A ${
-    link("conformance", "conformance kit")
-  } runs your code under faults. This lock deletes its key without checking the owner:</p>
+  link("conformance", "conformance kit")
+} runs your code under faults. This lock deletes its key without checking the owner:</p>
 ${quoted(guides, "my-lock.mts", 2)}
 <p>You can also ${link("simulating-applications", "find races in an unmodified application")}, or use a reference as the
 ${link("model-based-testing", "oracle for your port")}. See <a href="${
-    guidePath("getting-started")
-  }#which-technique">which technique fits</a>.</p>
+  guidePath("getting-started")
+}#which-technique">which technique fits</a>.</p>
 <h2 id="check">Check a design</h2>
 <p>A model has variables, actions and properties, and the checker tries every order of the actions. Is a lease that expires
 still mutually exclusive?</p>
 ${quoted(guides, "design.ts", 2)}
 <p>The ${link("tutorial", "tutorial")} finds and fixes a subtler race. ${
-    link("systems", "Systems")
-  } add networks, crashes and clocks as options, and the
+  link("systems", "Systems")
+} add networks, crashes and clocks as options, and the
 ${link("README.md", "overview")} compares Touchstone with TLA+ and Jepsen.</p>`,
 })

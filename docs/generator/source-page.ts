@@ -63,12 +63,13 @@ export const sourcePage = (subject: Subject, links: Links): Page => {
       `<p>The <a href="${
         pageOf(subject)
       }.html">specification page</a> has the guarantees and the failure scenarios.</p>`,
-      ...files.map((file, index) =>
-        `<details id="${file.path}"${index === 0 ? " open" : ""}><summary><h2>${file.path}</h2></summary>
+      ...files.map((
+        file,
+        index,
+      ) => `<details id="${file.path}"${index === 0 ? " open" : ""}><summary><h2>${file.path}</h2></summary>
 <div class="prose">${proseMarkup(linked(file.prose, links))}</div>
 ${literate(file, links)}
-</details>`
-      ),
+</details>`),
     ].join("\n"),
   }
 }

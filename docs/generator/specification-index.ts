@@ -142,26 +142,26 @@ export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
     description: "Find a protocol by its name, or a failure scenario by its symptom.",
     body: `<h1>Specifications</h1>
 <p class="lead">${
-      subjects.filter(({ suite }) => suite !== undefined).length
-    } protocols and specifications, each with its guarantees, the evidence for them, and the ways in which it fails.</p>
+  subjects.filter(({ suite }) => suite !== undefined).length
+} protocols and specifications, each with its guarantees, the evidence for them, and the ways in which it fails.</p>
 <p>${
-      [...groups, { id: "symptoms", title: "Failures by symptom" }, { id: "advanced", title: ADVANCED }].map((
-        { id, title },
-      ) => `<a href="#${id}">${title}</a>`).join(" · ")
-    }</p>
+  [...groups, { id: "symptoms", title: "Failures by symptom" }, { id: "advanced", title: ADVANCED }].map((
+    { id, title },
+  ) => `<a href="#${id}">${title}</a>`).join(" · ")
+}</p>
 ${groups.map(section("h2")).join("\n")}
 <h2 id="symptoms">Failures by symptom</h2>
 ${
-      Object.entries(FAILURE_KINDS).map(([kind, { about }]) => `<p>${kindBadge(kind as FailureKind)} ${about}</p>`)
-        .join("\n")
-    }
+  Object.entries(FAILURE_KINDS).map(([kind, { about }]) => `<p>${kindBadge(kind as FailureKind)} ${about}</p>`)
+    .join("\n")
+}
 <div class="symptoms after">${symptoms.map(symptomMarkup).join("\n")}</div>
 ${
-      advancedSection(
-        "Ports of public specifications, which test the checker against published state counts.",
-        all.filter(isAdvanced).map(section("h3")).join("\n"),
-      )
-    }`,
+  advancedSection(
+    "Ports of public specifications, which test the checker against published state counts.",
+    all.filter(isAdvanced).map(section("h3")).join("\n"),
+  )
+}`,
     search: [
       ...groups.map(({ id, members, title }): SearchEntry => ({
         kind: "specification",

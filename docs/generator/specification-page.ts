@@ -74,8 +74,8 @@ ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.joi
 <p class="lead">${render(page.purpose)}</p>
 ${proseMarkup(linked(page.idea, links))}
 <p class="quiet">${inline(basedOn(source))}${
-    page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
-  }</p></div>`
+  page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
+}</p></div>`
   const summary = `${good}
 <dl>${list.join("\n")}${evidence === "" ? "" : `<dt>Evidence</dt><dd>${evidence}</dd>`}</dl>
 ${hasTargets ? `<p>${inline(line)}</p>` : ""}`

@@ -61,11 +61,12 @@ const Mailbox = Entity.make("Mailbox", [
 /** Static membership: every runner is always listed as healthy, and owns the shard of its own group. */
 const staticRunners = (runners: ReadonlyArray<Address>, self: Address) =>
   Layer.succeed(RunnerStorage.RunnerStorage, {
-    getRunners: Effect.succeed(runners.map(({ host, name, port }) =>
-      [Runner.make({ address: RunnerAddress.make(host, port), groups: [groupOf(name)], weight: 1 }), true] as const
-    )),
-    register: () =>
-      Effect.succeed(MachineId.make(runners.indexOf(self))),
+    getRunners: Effect.succeed(
+      runners.map(({ host, name, port }) =>
+        [Runner.make({ address: RunnerAddress.make(host, port), groups: [groupOf(name)], weight: 1 }), true] as const
+      ),
+    ),
+    register: () => Effect.succeed(MachineId.make(runners.indexOf(self))),
     acquire: (_, shards) => Effect.succeed([...shards]),
     refresh: (_, shards) => Effect.succeed([...shards]),
     unregister: () => Effect.void,

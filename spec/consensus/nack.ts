@@ -173,9 +173,10 @@ export const multiPaxosNacks = (
     outbidGivesUp: deadlockFree((s) =>
       servers.every((name) => {
         const { role } = serverOf(s, name)
-        return !isUp(s, name) || role._tag === "Follower" || servers.every((other) =>
-          sent(s, other, name).every((received) => received._tag !== "Preempted" || received.ballot < role.ballot)
-        )
+        return !isUp(s, name) || role._tag === "Follower" ||
+          servers.every((other) =>
+            sent(s, other, name).every((received) => received._tag !== "Preempted" || received.ballot < role.ballot)
+          )
       })
     ),
     promisesNoMore: always(

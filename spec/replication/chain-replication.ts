@@ -7,6 +7,7 @@
  * @module
  */
 import { isServedAsRead } from "../../src/history/failed-operation.ts"
+import type { SequentialObject } from "../../src/index.ts"
 import {
   type Always,
   type CommonVariables,
@@ -16,7 +17,6 @@ import {
   type Properties,
   type StateOf,
 } from "../../src/index.ts"
-import type { SequentialObject } from "../../src/index.ts"
 import {
   applyOnce,
   type chainServer,
@@ -143,7 +143,7 @@ export const chainKeepsAcknowledged = (
       // A client's nth operation has a sequence number of at least n. Reads leave no trace in the sessions.
       return Object.entries(s.history).every(([client, { completed }]) =>
         (applied?.answers[client]?.sequence ?? applied?.expiry?.upTo ?? 0) >
-          completed.findLastIndex(({ operation }) => !isServedAsRead(object.isQuery, operation))
+        completed.findLastIndex(({ operation }) => !isServedAsRead(object.isQuery, operation))
       )
     })
   )

@@ -88,9 +88,11 @@ const simulate = (known: Simulated, all: Servers, name: string, after: Server): 
   const { log } = stateOf(leader.server)
   const last = log.findLastIndex((entry, index) =>
     entry.term === leader.term &&
-    isMajority(servers.filter((server) =>
-      terms[server] === leaders.length && isPrefixOfLog(log.slice(0, index + 1), stateOf(server).log)
-    ))
+    isMajority(
+      servers.filter((server) =>
+        terms[server] === leaders.length && isPrefixOfLog(log.slice(0, index + 1), stateOf(server).log)
+      ),
+    )
   )
   return last < known.committed.length ? known : { ...known, committed: log.slice(0, last + 1) }
 }

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import type { Language, State } from "../../src/index.ts"
 import {
   type Always,
   type CommonVariables,
@@ -15,7 +16,6 @@ import {
   type Properties,
   type StateOf,
 } from "../../src/index.ts"
-import type { Language, State } from "../../src/index.ts"
 import { type ClientRequest, type viewstampedReplica, viewstampedView } from "../../src/replication/index.ts"
 import { isRunning, type ServiceVariables } from "./replicated-service.ts"
 

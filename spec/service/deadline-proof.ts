@@ -135,9 +135,8 @@ export const deadlineProof: Proof = proof({ name: "service/deadline", module: im
           return calls.every(({ from, id, left, sentAt }) =>
             !past.wasCalled && left > 0 && isPrevious(from, service) &&
             calls.every((other) => other.id === id && other.left === left && other.sentAt === sentAt)
-          ) && responses.every(({ to }) =>
-            past.wasCalled && callOf(s, service) === undefined && isPrevious(to, service)
-          )
+          ) &&
+            responses.every(({ to }) => past.wasCalled && callOf(s, service) === undefined && isPrevious(to, service))
         }),
       { uses, excludesFailures: true },
     ),

@@ -23,10 +23,12 @@ export const idempotencyKeyProof: Proof = proof({ name: "service/idempotency-key
   any.fixed("object", "a counter of any one request")
   const options = { immediate: any.fixed("immediate", false), keyScope: any.fixed("keyScope", "client") }
   const { always, lemma } = any.system({
-    processes: idempotencyKeyProcesses(clients, (c, index) => ({ key: keyOf(c), request: index + 1 }), { attempts }, {
-      ...options,
-      object: countingObject(watched),
-    }),
+    processes: idempotencyKeyProcesses(
+      clients,
+      (c, index) => ({ key: keyOf(c), request: index + 1 }),
+      { attempts },
+      { ...options, object: countingObject(watched) },
+    ),
     unreachable: { "c receives KeyReused": "a client has one request, and its own scope of keys" },
   })
   const isGenuine = (client: unknown, { key, request }: { readonly key: string; readonly request: unknown }) =>

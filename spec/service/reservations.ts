@@ -93,7 +93,7 @@ export const AnyRequests = (definition: {
       }),
       countsChanges: always({ item: Object.keys(stock) }, ({ store }, { item }) =>
         store.items[item]?.version ===
-          takenOf(store, item).reduce((changes, { state }) => changes + (state === "aborted" ? 2 : 1), 0)),
+        takenOf(store, item).reduce((changes, { state }) => changes + (state === "aborted" ? 2 : 1), 0)),
       told: always(transaction, ({ store, told }, { transaction }) => {
         const state = stateOf(store, transaction)
         return told[transaction] === null || told[transaction] === (state === "prepared" || state === "committed")

@@ -71,7 +71,7 @@ export const shopProperties = (system: Shop, orders: Orders, initial: InitialQua
       (s, { card, server }) =>
         Object.values(copyOf(s, server)?.transactions ?? {})
           .filter((taken) => taken.item === card && taken.state === "committed").length <=
-          orders.filter((order) => order.card === card).length,
+        orders.filter((order) => order.card === card).length,
     ),
     neverNegative: always(
       { server: inventory },

@@ -120,9 +120,8 @@ const protocol = ({ participants }: ACPConstants) => {
     ),
     makeDecision: fair(
       action(({ coordinator }) =>
-        coordinator.alive && coordinator.decision === "undecided" && P.every((j) =>
-          coordinator.vote[j] !== "waiting"
-        ) && {
+        coordinator.alive && coordinator.decision === "undecided" &&
+        P.every((j) => coordinator.vote[j] !== "waiting") && {
           coordinator: { decision: P.every((j) => coordinator.vote[j] === "yes") ? "commit" : "abort" },
         }
       ),

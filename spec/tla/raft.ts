@@ -213,11 +213,10 @@ export const StandardRaft = (constants: {
       ),
       AdvanceCommitIndex: action({ i: Server }, ({ commitIndex, currentTerm, log, matchIndex, state }, { i }) => {
         if (state[i] !== "Leader") return false
-        const agreed = range(1, log[i].length).findLast((index) =>
-          isQuorum(Server.filter((k) =>
-            k === i || matchIndex[i][k] >= index
-          ))
-        ) ?? 0
+        const agreed =
+          range(1, log[i].length).findLast((index) =>
+            isQuorum(Server.filter((k) => k === i || matchIndex[i][k] >= index))
+          ) ?? 0
         if (agreed <= commitIndex[i] || termAt(log[i], agreed) !== currentTerm[i]) return false
         const committed = log[i].slice(commitIndex[i], agreed).map(({ value }) => value as Value)
         return { commitIndex: { [i]: agreed }, acked: add(...committed) }

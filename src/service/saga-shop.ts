@@ -114,10 +114,14 @@ export const sagaShop = (options: {
     processes: [
       named(
         "orders",
-        composedProcess({ events: eventStarter, saga: sagas.roles.order }, { "saga.begin": { events: () => ({}) } }, {
-          // The event may arrive again after its saga has started.
-          mayIgnore: ["saga.begin"],
-        }),
+        composedProcess(
+          { events: eventStarter, saga: sagas.roles.order },
+          { "saga.begin": { events: () => ({}) } },
+          {
+            // The event may arrive again after its saga has started.
+            mayIgnore: ["saga.begin"],
+          },
+        ),
       ),
     ],
     network,

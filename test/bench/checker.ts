@@ -97,16 +97,19 @@ const table = (rows: ReadonlyArray<Row>): string => {
     ...costs[0].map((_, column) => number(ofCosts(costs.map((row) => row[column])))),
     ...rivals.map((name) => number(ofRatios(rows.flatMap(({ ratios }) => ratios.get(name) ?? [])))),
   ]
-  return columns(["model", "states", "CPU s", "bytes/state", "calls/state", ...rivals], [
-    ...rows.map(({ entry, ratios }, row) => [
-      entry.name,
-      entry.distinct.toLocaleString("en"),
-      ...costs[row].map((cost) => number(cost)),
-      ...rivals.map((name) => number(ratios.get(name))),
-    ]),
-    summary("geometric mean", geometricMean, geometricMean),
-    summary("worst", (all) => Math.max(...all), (all) => Math.min(...all)),
-  ])
+  return columns(
+    ["model", "states", "CPU s", "bytes/state", "calls/state", ...rivals],
+    [
+      ...rows.map(({ entry, ratios }, row) => [
+        entry.name,
+        entry.distinct.toLocaleString("en"),
+        ...costs[row].map((cost) => number(cost)),
+        ...rivals.map((name) => number(ratios.get(name))),
+      ]),
+      summary("geometric mean", geometricMean, geometricMean),
+      summary("worst", (all) => Math.max(...all), (all) => Math.min(...all)),
+    ],
+  )
 }
 
 const chosen = corpus.filter(({ name }) => positionals.length === 0 || positionals.some((part) => name.includes(part)))

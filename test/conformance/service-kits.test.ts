@@ -69,45 +69,57 @@ describe("an outbox", () => {
   })
 
   it("is incomplete if the service keeps its connection after one of its orders", async () => {
-    const { verdict, warnings } = await checkOutbox({
-      ...outbox,
-      relays: 1,
-      relay,
-      service: (db) => async (order) => {
-        const client = await db.connect()
-        await client.query("with placed as (insert into orders values ($1)) insert into outbox (payload) values ($1)", [
-          order,
-        ])
-        if (order !== "a2") client.release()
+    const { verdict, warnings } = await checkOutbox(
+      {
+        ...outbox,
+        relays: 1,
+        relay,
+        service: (db) => async (order) => {
+          const client = await db.connect()
+          await client.query(
+            "with placed as (insert into orders values ($1)) insert into outbox (payload) values ($1)",
+            [
+              order,
+            ],
+          )
+          if (order !== "a2") client.release()
+        },
       },
-    }, { effort: 0.05, without: ["lost", "late", "crash"] })
+      { effort: 0.05, without: ["lost", "late", "crash"] },
+    )
     expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["incomplete", ["leakedConnection"]])
   })
 
   it("does not take the connection of a running poll for a leak", async () => {
-    const { report } = await checkOutbox({
-      ...outbox,
-      relays: 1,
-      // The relay limits its rate: it waits after each event, but for the first.
-      relay: (db, publish) => {
-        let sent = 0
-        return relay(db, (order) => publish(order).then(() => sent++ > 0 ? sleep(10) : undefined))
+    const { report } = await checkOutbox(
+      {
+        ...outbox,
+        relays: 1,
+        // The relay limits its rate: it waits after each event, but for the first.
+        relay: (db, publish) => {
+          let sent = 0
+          return relay(db, (order) => publish(order).then(() => sent++ > 0 ? sleep(10) : undefined))
+        },
       },
-    }, { effort: 0.02, without: ["lost", "late", "crash"] })
+      { effort: 0.02, without: ["lost", "late", "crash"] },
+    )
     expect(report).toMatch(/^checkOutbox passed/)
   })
 
   it("violates noLeakedSession if its transaction goes through pool.query", async () => {
-    const { report, verdict } = await checkOutbox({
-      ...outbox,
-      service: (db) => async (order) => {
-        await db.query("begin")
-        await db.query("insert into orders values ($1)", [order])
-        await db.query("insert into outbox (payload) values ($1)", [order])
-        await db.query("commit")
+    const { report, verdict } = await checkOutbox(
+      {
+        ...outbox,
+        service: (db) => async (order) => {
+          await db.query("begin")
+          await db.query("insert into orders values ($1)", [order])
+          await db.query("insert into outbox (payload) values ($1)", [order])
+          await db.query("commit")
+        },
+        relay,
       },
-      relay,
-    }, { without: ["lost"], effort })
+      { without: ["lost"], effort },
+    )
     expect(report).toMatch(/^checkOutbox: noLeakedSession is violated[^]*keep one client from pool.connect/)
     expect(verdict).toBe("violated")
   })
@@ -133,76 +145,87 @@ describe("an outbox", () => {
   })
 
   it("passes if its events are stamped by a default", async () => {
-    const { verdict, warnings } = await checkOutbox({
-      relays: 1,
-      store: () => pool.query("delete from schedule").then(() => pool),
-      service: (db) => (order) => db.query("insert into schedule (payload) values ($1)", [order]),
-      relay: (db, publish) => async () => {
-        const recent =
-          "select payload from schedule where created between now() - interval '1 day' and now() order by 1"
-        for (const { payload } of (await db.query(recent)).rows) {
-          await publish(payload)
-          await db.query("update schedule set created = null where payload = $1", [payload])
-        }
+    const { verdict, warnings } = await checkOutbox(
+      {
+        relays: 1,
+        store: () => pool.query("delete from schedule").then(() => pool),
+        service: (db) => (order) => db.query("insert into schedule (payload) values ($1)", [order]),
+        relay: (db, publish) => async () => {
+          const recent =
+            "select payload from schedule where created between now() - interval '1 day' and now() order by 1"
+          for (const { payload } of (await db.query(recent)).rows) {
+            await publish(payload)
+            await db.query("update schedule set created = null where payload = $1", [payload])
+          }
+        },
+        committed: async (db) =>
+          (await db.query("select payload from schedule order by 1")).rows.map(({ payload }) => payload),
       },
-      committed: async (db) =>
-        (await db.query("select payload from schedule order by 1")).rows.map(({ payload }) => payload),
-    }, { effort })
+      { effort },
+    )
     expect([verdict, warnings]).toEqual(["passed", undefined])
   })
 })
 
 describe("a saga", () => {
   it("is incomplete if it keeps its connection when a step is rejected", async () => {
-    const { verdict, warnings } = await checkSaga({
-      store: () => pool,
-      orchestrator: (db, steps) => ({
-        async run(id) {
-          const client = await db.connect()
-          for (const [at, step] of steps.entries()) {
-            if (await step.execute(id)) continue
-            for (const done of steps.slice(0, at).toReversed()) await done.compensate(id)
-            return false
-          }
-          client.release()
-          return true
-        },
-      }),
-    }, { effort: 0.05, without: ["lost", "late", "crash"] })
+    const { verdict, warnings } = await checkSaga(
+      {
+        store: () => pool,
+        orchestrator: (db, steps) => ({
+          async run(id) {
+            const client = await db.connect()
+            for (const [at, step] of steps.entries()) {
+              if (await step.execute(id)) continue
+              for (const done of steps.slice(0, at).toReversed()) await done.compensate(id)
+              return false
+            }
+            client.release()
+            return true
+          },
+        }),
+      },
+      { effort: 0.05, without: ["lost", "late", "crash"] },
+    )
     expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["incomplete", ["leakedConnection"]])
   })
 
   it.each([["before", "passed", undefined], ["after", "violated", "progress"]])(
     "that logs %s each step has the verdict %s",
     async (when, expected, violated) => {
-      const { property, verdict } = await checkSaga({
-        store: () => pool.query("delete from sagas").then(() => pool),
-        orchestrator: (db, steps) => {
-          const save = (id: string, step: number) =>
-            db.query("insert into sagas values ($1, $2) on conflict (id) do update set step = $2", [id, step])
-          const finish = (id: string) => db.query("delete from sagas where id = $1", [id])
-          const abort = async (id: string, last: number) => {
-            for (let step = last; step >= 0; step--) await steps[step].compensate(id)
-            await finish(id)
-            return false
-          }
-          return {
-            async run(id) {
-              for (const [index, step] of steps.entries()) {
-                if (when === "before") await save(id, index)
-                const isDone = await step.execute(id).catch(() => false)
-                if (when === "after") await save(id, index)
-                if (!isDone) return abort(id, index)
-              }
+      const { property, verdict } = await checkSaga(
+        {
+          store: () => pool.query("delete from sagas").then(() => pool),
+          orchestrator: (db, steps) => {
+            const save = (id: string, step: number) =>
+              db.query("insert into sagas values ($1, $2) on conflict (id) do update set step = $2", [id, step])
+            const finish = (id: string) => db.query("delete from sagas where id = $1", [id])
+            const abort = async (id: string, last: number) => {
+              for (let step = last; step >= 0; step--) await steps[step].compensate(id)
               await finish(id)
-              return true
-            },
-            async recover() {
-              for (const { id, step } of (await db.query("select * from sagas order by id")).rows) await abort(id, step)
-            },
-          }
+              return false
+            }
+            return {
+              async run(id) {
+                for (const [index, step] of steps.entries()) {
+                  if (when === "before") await save(id, index)
+                  const isDone = await step.execute(id).catch(() => false)
+                  if (when === "after") await save(id, index)
+                  if (!isDone) return abort(id, index)
+                }
+                await finish(id)
+                return true
+              },
+              async recover() {
+                for (const { id, step } of (await db.query("select * from sagas order by id")).rows) {
+                  await abort(id, step)
+                }
+              },
+            }
+          },
         },
-      }, { effort })
+        { effort },
+      )
       expect({ property, verdict }).toEqual({ property: violated, verdict: expected })
     },
   )

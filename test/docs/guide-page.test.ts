@@ -3,10 +3,10 @@ import { deadLinks } from "../../docs/generator/dead-links.ts"
 import { guidePage } from "../../docs/generator/guide-page.ts"
 import { codeMarkup } from "../../docs/generator/markup.ts"
 
-const pages = new Map([["src/lock/redlock.ts", "specifications/redlock.html"], [
-  "docs/limits.md",
-  "guides/limits.html",
-]])
+const pages = new Map([
+  ["src/lock/redlock.ts", "specifications/redlock.html"],
+  ["docs/limits.md", "guides/limits.html"],
+])
 const pageOf = (file: string, markdown: string) =>
   guidePage({ file, label: "A guide", keywords: [] }, markdown, (file) => pages.get(file))
 const urls = (file: string, markdown: string) =>

@@ -37,7 +37,7 @@ describe("two-phase commit on the home page", () => {
     expect(after(4, live).status).toBe("All processes have aborted.")
   })
 
-  it("never shows two outcomes, and continues after any faults have ended", () => {
+  it("never shows two outcomes, and continues after any faults have ended", async () => {
     const click = fc.tuple(
       fc.constantFrom("toggleCrash", "togglePartition"),
       fc.constantFrom("coordinator", "p1", "p2"),
@@ -60,6 +60,6 @@ describe("two-phase commit on the home page", () => {
       const { transaction } = live
       expect(after(10, live).transaction).toBeGreaterThan(transaction)
     })
-    fc.assert(isAtomic, reaching(400, { committed: 20, aborted: 20 }, () => seen))
+    await fc.assert(isAtomic, reaching(400, { committed: 20, aborted: 20 }, () => seen))
   })
 })

@@ -97,8 +97,10 @@ const run = (command: string, folder: string, node: string): Promise<Run> =>
     let [output, after] = ["", ""]
     child.stdout?.on("data", (data: Buffer) => output += data.toString())
     child.stdio[3]?.on("data", (data: Buffer) => after += data.toString())
-    child.on("close", (status) =>
-      resolve({ status, output: output.replaceAll(PROGRESS, ""), folder: after.trim() || folder }))
+    child.on(
+      "close",
+      (status) => resolve({ status, output: output.replaceAll(PROGRESS, ""), folder: after.trim() || folder }),
+    )
   })
 
 /**

@@ -103,10 +103,10 @@ const flag = fc.oneof(
   junk.map((text) => [`--${text}`]),
 )
 const words = fc.tuple(
-  fc.oneof({ weight: 9, arbitrary: fc.constant("check") }, {
-    weight: 1,
-    arbitrary: fc.oneof(fc.constant("list"), junk),
-  }),
+  fc.oneof(
+    { weight: 9, arbitrary: fc.constant("check") },
+    { weight: 1, arbitrary: fc.oneof(fc.constant("list"), junk) },
+  ),
   fc.array(target, { minLength: 1, maxLength: 3 }),
   fc.array(flag, { maxLength: 3 }),
 ).map(([command, targets, flags]) => [command, ...targets, ...flags.flat()])

@@ -80,12 +80,15 @@ describe("a parameter that depends on others", () => {
   })
 
   it("ranges over a set in a record, as it grows", () => {
-    const made = of({ forward }, {
-      few: always(
-        { p: Processes, m: ({ p }) => each(["inbox", p], { n: 1 }) },
-        (s, { m, p }) => s.inbox[p].has(m) && p !== "p3",
-      ),
-    })
+    const made = of(
+      { forward },
+      {
+        few: always(
+          { p: Processes, m: ({ p }) => each(["inbox", p], { n: 1 }) },
+          (s, { m, p }) => s.inbox[p].has(m) && p !== "p3",
+        ),
+      },
+    )
     const [all, twin] = [Effect.runSync(check(of({ forward }))), naiveTwin(of({ forward }))]
     expect(all).toMatchObject({ distinct: twin.distinct, generated: twin.generated })
     expect(all.distinct).toBe(6)

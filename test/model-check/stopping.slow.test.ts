@@ -169,7 +169,7 @@ it(`stops promptly at ${moments} random moments`, async () => {
     // A shorter limit could expire before the first call of a model function.
     after: fc.integer({ min: 500, max: longest }),
   })
-  for (const { after, by, model } of fc.sample(chosen, { numRuns: moments, ...replay })) {
+  for (const { after, by, model } of await fc.sample(chosen, { numRuns: moments, ...replay })) {
     const { status, stdout, took } = await interrupted(by, [`${file}/${model}`, "--json"], after)
     const [found] = results(stdout)
     expect(found).toMatchObject({ stopped: by === "limit" ? "max-seconds" : "interrupted" })

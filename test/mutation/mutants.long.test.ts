@@ -11,8 +11,7 @@ import { ignore, machine, type MachineState } from "../../src/index.ts"
 `
 
 /** The source of a process with the given handler body and durable fields. */
-const processOf = (receive: string, durable = "{ vote: Vote }", more = "") =>
-  `${preamble}
+const processOf = (receive: string, durable = "{ vote: Vote }", more = "") => `${preamble}
 const Vote = Schema.Literals(["none", "yes", "no"])
 const log = { vote: Vote } as const
 const m = machine({

@@ -81,8 +81,7 @@ const kinds = {
 const checked = Object.keys(kinds).filter((name) => name !== "other.ts" && !name.endsWith(".json"))
 
 /** A test file for either runner. It includes types so that Vitest's transform shifts the line numbers. */
-const simulated = (runner: string): string =>
-  `import { test } from "${runner}"
+const simulated = (runner: string): string => `import { test } from "${runner}"
 import assert from "node:assert"
 import { setTimeout } from "node:timers/promises"
 import { assertSimulation, type Scenario, simulate } from "touchstone/simulation"

@@ -42,7 +42,7 @@ it.each([
     failoverByHeartbeats({ ...service, ...heartbeat, allowUnsafeTiming: true, network, clock: {} }),
     heartbeat,
   ],
-])("the adapted processes take every step of failover with %s on FIFO channels", (_, { definition }, timing) => {
+])("the adapted processes take every step of failover with %s on FIFO channels", async (_, { definition }, timing) => {
   const deployed = new Map<string, AnyProcess>(definition.processes.map(({ name, process }) => [name, process]))
   const adapted = new Map<string, AnyProcess>(
     adaptedProcesses({ servers, object, chunkedTransfer: false }, timing).map(({ name, process }) => [name, process]),
@@ -88,5 +88,5 @@ it.each([
       seen.restart += Number(event._tag === "Restart")
     }
   })
-  fc.assert(agrees, reaching(80, { State: 20, laterCopy: 8, HandOver: 8, Join: 8, restart: 20 }, () => seen))
+  await fc.assert(agrees, reaching(80, { State: 20, laterCopy: 8, HandOver: 8, Join: 8, restart: 20 }, () => seen))
 })

@@ -60,6 +60,6 @@ it.each(Object.entries({
   responseFor: agreement(responseFor, simpleResponseFor, fc.tuple(applied, fc.record({ client, sequence: small }))),
   fitting: agreement(fitting<unknown>, simpleFitting, fc.tuple(votes, fc.constantFrom(1, 100, Infinity))),
   backendError: agreement(backendError, simpleBackendError, fc.tuple(backends)),
-}))("the definition of %s, which a proof trusts, returns what the real function does", (_, agrees) => {
-  fc.assert(agrees, { ...replay, numRuns: models(2_000) })
+}))("the definition of %s, which a proof trusts, returns what the real function does", async (_, agrees) => {
+  await fc.assert(agrees, { ...replay, numRuns: models(2_000) })
 })

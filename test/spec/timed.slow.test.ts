@@ -45,7 +45,7 @@ const following = (system: ProofSystem) => {
   return { adapted, stamps, states, take }
 }
 
-it("the timed processes take every step of the deployed lock, with the margin that minLease leaves", () => {
+it("the timed processes take every step of the deployed lock, with the margin that minLease leaves", async () => {
   const seen = { extended: 0, expired: 0, lateGrant: 0, restartWithOwner: 0 }
   const clocks = fc.constantFrom({}, { late: 1 }, { rate: { min: 1, max: 2 }, late: 1 })
   const agrees = fc.property(choices, clocks, fc.integer({ min: 1, max: 3 }), (pick, clock, term) => {
@@ -97,10 +97,10 @@ it("the timed processes take every step of the deployed lock, with the margin th
       expect(after.flying.filter(({ from, message, to }) => !stamps.has(text([from, to, message])))).toEqual([])
     }
   })
-  fc.assert(agrees, reaching(200, { extended: 40, expired: 40, lateGrant: 4, restartWithOwner: 8 }, () => seen))
+  await fc.assert(agrees, reaching(200, { extended: 40, expired: 40, lateGrant: 4, restartWithOwner: 8 }, () => seen))
 })
 
-it("the timed processes take every step of a deployed chain of calls with a deadline", () => {
+it("the timed processes take every step of a deployed chain of calls with a deadline", async () => {
   const seen = { forwarded: 0, expired: 0, slowest: 0 }
   const agrees = fc.property(choices, fc.constantFrom(1, 2), fc.nat(2), (pick, maxDelay, spare) => {
     const timeouts = [3, 1].map((hops) => hops * (maxDelay + 1) + spare)
@@ -132,7 +132,7 @@ it("the timed processes take every step of a deployed chain of calls with a dead
       }
     }
   })
-  fc.assert(agrees, reaching(200, { forwarded: 20, expired: 10, slowest: 20 }, () => seen))
+  await fc.assert(agrees, reaching(200, { forwarded: 20, expired: 10, slowest: 20 }, () => seen))
 })
 
 const { input: declareInput, next, process, setTimer } = machine({

@@ -99,10 +99,7 @@ const expectSound = (report: Report, twin: TwinReport): void => {
 }
 
 /** The search modes to compare. */
-const MODES: ReadonlyArray<SearchOptions> = [{}, { exact: true }, { search: "dfs" }, {
-  search: "dfs",
-  exact: true,
-}]
+const MODES: ReadonlyArray<SearchOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
 /** The tag and variable of the model error that `run` throws, if any. */
 const errorOf = (run: () => unknown): string | undefined => {

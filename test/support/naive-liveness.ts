@@ -225,8 +225,8 @@ export const naiveLasso = (
   const wrong = steps.findIndex(({ action, parameters }, at) =>
     at > 0 &&
     offers[at - 1]?.some((step) =>
-        step.action === action && text(step.parameters) === text(parameters) && isAt(step.state, at)
-      ) !== true
+      step.action === action && text(step.parameters) === text(parameters) && isAt(step.state, at)
+    ) !== true
   )
   if (wrong >= 0) return `there is no such step ${wrong}`
   if (!isAt(states[loop] ?? {}, last)) return "it does not come back"

@@ -141,10 +141,10 @@ export const holds = (s: RandomState, c: Condition): boolean => {
 }
 
 /** Biased towards one element, so that additions and removals often coincide. */
-const moved = fc.oneof({ arbitrary: fc.constant({ _tag: "A" as const, n: 1 }), weight: 1 }, {
-  arbitrary: element,
-  weight: 2,
-})
+const moved = fc.oneof(
+  { arbitrary: fc.constant({ _tag: "A" as const, n: 1 }), weight: 1 },
+  { arbitrary: element, weight: 2 },
+)
 
 const toZ = fc.oneof(
   fc.record({ kind: fc.constant("z" as const), key: fc.constantFrom(...KEYS), on: fc.boolean() }),

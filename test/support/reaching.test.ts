@@ -3,9 +3,9 @@ import { expect, it } from "vitest"
 import { reaching } from "./reaching.ts"
 import { models, replay } from "./replay.ts"
 
-it("makes only the runs of its tier if they reach the case", () => {
+it("makes only the runs of its tier if they reach the case", async () => {
   let runs = 0
-  fc.assert(fc.property(fc.nat(), () => void runs++), reaching(100, { runs: 1 }, () => ({ runs })))
+  await fc.assert(fc.property(fc.nat(), () => void runs++), reaching(100, { runs: 1 }, () => ({ runs })))
   expect(runs).toBe(models(100))
 })
 
@@ -17,9 +17,12 @@ it("continues until the last case is reached, also with an asynchronous property
   expect(runs).toBe(late)
 })
 
-it("does not count a run whose precondition fails", () => {
+it("does not count a run whose precondition fails", async () => {
   let calls = 0
-  fc.assert(fc.property(fc.nat(), () => fc.pre(++calls % 2 === 0)), reaching(100, { calls: 1 }, () => ({ calls })))
+  await fc.assert(
+    fc.property(fc.nat(), () => fc.pre(++calls % 2 === 0)),
+    reaching(100, { calls: 1 }, () => ({ calls })),
+  )
   expect(calls).toBe(2 * models(100))
 })
 

@@ -611,11 +611,15 @@ export const simulator = (
         names.slice(index + 1).filter((other) => !isGone(s, one) && !isGone(s, other)).map((other): Row => {
           const isBetween = ({ from, to }: { readonly from: string; readonly to: string }) =>
             (from === one && to === other) || (from === other && to === one)
-          return ["disconnect", { ends: [one, other] }, {
-            ...spent(s, "disconnects"),
-            flying: s.flying.filter((envelope) => !isBetween(envelope)),
-            broken: [...s.broken.filter((broken) => !isBetween(broken)), end(one, other), end(other, one)],
-          }]
+          return [
+            "disconnect",
+            { ends: [one, other] },
+            {
+              ...spent(s, "disconnects"),
+              flying: s.flying.filter((envelope) => !isBetween(envelope)),
+              broken: [...s.broken.filter((broken) => !isBetween(broken)), end(one, other), end(other, one)],
+            },
+          ]
         })
       ),
       ...(s.cut === null && isLeft(s, "partitions") ? subsets(names.slice(1)) : [])

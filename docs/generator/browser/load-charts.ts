@@ -50,11 +50,11 @@ const chart = (
     ignoresWeights && new Set(weights).size > 1 ? ` <span class="quiet">ignores weights</span>` : ""
   }</figcaption>
 <svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="Peak requests in flight. ${peaks}">${shaded}${
-    grid.join("")
-  }${lines.toReversed().join("")}<text x="${WIDTH}" y="${HEIGHT - 4}">${TICKS} ticks</text></svg>
+  grid.join("")
+}${lines.toReversed().join("")}<text x="${WIDTH}" y="${HEIGHT - 4}">${TICKS} ticks</text></svg>
 <p class="quiet">Latency: mean <b>${
-    mean(latencies).toFixed(1)
-  }</b>, p99 <b>${p99}</b>. Failed: <b>${failed}</b></p></figure>`
+  mean(latencies).toFixed(1)
+}</b>, p99 <b>${p99}</b>. Failed: <b>${failed}</b></p></figure>`
 }
 
 const form = document.querySelector(".load-charts form")

@@ -30,9 +30,10 @@ export const connectEffects = <Store extends object>(
   const clientOf = (member: unknown, owner: unknown, path: string): unknown => {
     if (!isObject(member)) return member
     if (typeof member !== "function" && !Effect.isEffect(member)) {
-      return new Proxy({}, {
-        get: (_, key) => clientOf(Reflect.get(member, key), member, `${path && `${path}.`}${String(key)}`),
-      })
+      return new Proxy(
+        {},
+        { get: (_, key) => clientOf(Reflect.get(member, key), member, `${path && `${path}.`}${String(key)}`) },
+      )
     }
     const method = path || "call"
     methods[method] ??= async (...args) => {

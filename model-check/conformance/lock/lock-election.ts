@@ -25,65 +25,66 @@ const leads = (candidate: LockClient<unknown>): boolean => {
 }
 
 /** Each script has the arrival of a candidate, and the time for which faults may follow. */
-export const electionScenario = (
-  subject: AnyLockSubject,
-  connector: StoreConnector,
-  { maxDelay, milliseconds, permits }: LockTerms,
-  { isAbandoned, isPartitioned, losesRenewal, resumesAtTakeover, scripts }: LockPlan,
-): KitScenario<"contention" | "success"> =>
-async (world, reach) => {
-  const { store } = await connector.open(world, () => subject.store())
-  const { agenda } = currentExecution()
-  const candidates = new Map<string, LockClient<unknown>>()
-  const campaign = (id: string): void => void candidates.set(id, createClient(subject, store, id))
-  let leaders: ReadonlyArray<string> = []
-  /** When the current surplus of leaders began. */
-  let surplusSince: number | undefined
+export const electionScenario =
+  (
+    subject: AnyLockSubject,
+    connector: StoreConnector,
+    { maxDelay, milliseconds, permits }: LockTerms,
+    { isAbandoned, isPartitioned, losesRenewal, resumesAtTakeover, scripts }: LockPlan,
+  ): KitScenario<"contention" | "success"> =>
+  async (world, reach) => {
+    const { store } = await connector.open(world, () => subject.store())
+    const { agenda } = currentExecution()
+    const candidates = new Map<string, LockClient<unknown>>()
+    const campaign = (id: string): void => void candidates.set(id, createClient(subject, store, id))
+    let leaders: ReadonlyArray<string> = []
+    /** When the current surplus of leaders began. */
+    let surplusSince: number | undefined
 
-  world.invariant("mutualExclusion", () => {
-    const live = [...candidates].filter(([id]) => !hasCrashed(world, id))
-    const before = leaders
-    leaders = live.filter(([, candidate]) => leads(candidate)).map(([id]) => id)
-    if (leaders.join() !== before.join()) world.note(`leader: ${leaders.join(", ") || "none"}`)
-    if (resumesAtTakeover && leaders.some((id) => !before.includes(id))) agenda.endDelays()
-    if (leaders.length > 0) reach("success")
-    if (live.length > 1) reach("contention")
-    surplusSince = leaders.length > permits ? surplusSince ?? world.now : undefined
-    // A leader may step down at the very instant at which its lease expires, in either order.
-    if (surplusSince === undefined || surplusSince === world.now) return
-    world.fail("mutualExclusion", `isHeld of ${leaders.join(" and ")} has returned true since ${surplusSince} ms`)
-  })
-  // A surplus might end before the next timer, so it gets a step of its own.
-  world.process("observer", async () => {
-    for (;;) await world.until(() => surplusSince !== undefined).then(() => sleep(1))
-  }, { daemon: true, reliable: true })
+    world.invariant("mutualExclusion", () => {
+      const live = [...candidates].filter(([id]) => !hasCrashed(world, id))
+      const before = leaders
+      leaders = live.filter(([, candidate]) => leads(candidate)).map(([id]) => id)
+      if (leaders.join() !== before.join()) world.note(`leader: ${leaders.join(", ") || "none"}`)
+      if (resumesAtTakeover && leaders.some((id) => !before.includes(id))) agenda.endDelays()
+      if (leaders.length > 0) reach("success")
+      if (live.length > 1) reach("contention")
+      surplusSince = leaders.length > permits ? surplusSince ?? world.now : undefined
+      // A leader may step down at the very instant at which its lease expires, in either order.
+      if (surplusSince === undefined || surplusSince === world.now) return
+      world.fail("mutualExclusion", `isHeld of ${leaders.join(" and ")} has returned true since ${surplusSince} ms`)
+    })
+    // A surplus might end before the next timer, so it gets a step of its own.
+    world.process("observer", async () => {
+      for (;;) await world.until(() => surplusSince !== undefined).then(() => sleep(1))
+    }, { daemon: true, reliable: true })
 
-  if (isAbandoned) {
-    addCrashingOwner(world, (id) => {
-      campaign(id)
-      return world.until(() => leaders.includes(id))
+    if (isAbandoned) {
+      addCrashingOwner(world, (id) => {
+        campaign(id)
+        return world.until(() => leaders.includes(id))
+      })
+    }
+    for (const [index, [arrival, [duration]]] of scripts.entries()) {
+      world.process(clientName(index), async () => {
+        if (arrival > 0) await sleep(milliseconds(arrival))
+        campaign(clientName(index))
+        if (isPartitioned && index === 0) await outage(world, milliseconds(OUTAGE.delay), milliseconds(OUTAGE.duration))
+        if (losesRenewal && index === 0) {
+          // Acquisition takes no virtual time, unless it is delayed.
+          await sleep(milliseconds(1))
+          if (leaders.includes(clientName(index))) loseNextRequest(world)
+        }
+        await sleep(milliseconds(duration))
+      })
+    }
+
+    addProbe(world, async (id) => {
+      if (candidates.keys().every((name) => hasCrashed(world, name))) campaign(id)
+      // A leader that no longer renews its lease must not count.
+      if (world.faults.length > 0) await sleep(maxDelay)
+      const limit = milliseconds(100 * RECOVERY_LEASES)
+      const isLed = await Promise.race([world.until(() => leaders.length > 0).then(() => true), sleep(limit, false)])
+      if (!isLed) world.fail("progress", `the faults have ended, but no candidate leads within ${limit} ms`)
     })
   }
-  for (const [index, [arrival, [duration]]] of scripts.entries()) {
-    world.process(clientName(index), async () => {
-      if (arrival > 0) await sleep(milliseconds(arrival))
-      campaign(clientName(index))
-      if (isPartitioned && index === 0) await outage(world, milliseconds(OUTAGE.delay), milliseconds(OUTAGE.duration))
-      if (losesRenewal && index === 0) {
-        // Acquisition takes no virtual time, unless it is delayed.
-        await sleep(milliseconds(1))
-        if (leaders.includes(clientName(index))) loseNextRequest(world)
-      }
-      await sleep(milliseconds(duration))
-    })
-  }
-
-  addProbe(world, async (id) => {
-    if (candidates.keys().every((name) => hasCrashed(world, name))) campaign(id)
-    // A leader that no longer renews its lease must not count.
-    if (world.faults.length > 0) await sleep(maxDelay)
-    const limit = milliseconds(100 * RECOVERY_LEASES)
-    const isLed = await Promise.race([world.until(() => leaders.length > 0).then(() => true), sleep(limit, false)])
-    if (!isLed) world.fail("progress", `the faults have ended, but no candidate leads within ${limit} ms`)
-  })
-}

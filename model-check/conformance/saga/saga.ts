@@ -100,99 +100,100 @@ const addSteps = (
     return { ...client, name }
   })
 
-const scenarioOf = (
-  subject: SagaSubject<any, any>,
-  connector: StoreConnector,
-  shape: SagaShape,
-  settings: KitSettings,
-  methods: Set<string>,
-  plan: Plan,
-): KitScenario<Case | "success"> =>
-async (world, reach) => {
-  const { store } = await connector.open(world, () => subject.store())
-  const services = new RemoteServices(world, plan, settings)
-  const sagas = plan.sagas.map((rejects, index) => new SagaLedger(world, shape, idOf(index), rejects))
-  const steps = addSteps(world, services, subject, shape, sagas)
-  const waiting = [...sagas]
-  let hasStarted = false
-  /** The calls of this incarnation that are running. */
-  const running = new Set<string>()
-  /** The last call that has thrown. */
-  let lastError = ""
+const scenarioOf =
+  (
+    subject: SagaSubject<any, any>,
+    connector: StoreConnector,
+    shape: SagaShape,
+    settings: KitSettings,
+    methods: Set<string>,
+    plan: Plan,
+  ): KitScenario<Case | "success"> =>
+  async (world, reach) => {
+    const { store } = await connector.open(world, () => subject.store())
+    const services = new RemoteServices(world, plan, settings)
+    const sagas = plan.sagas.map((rejects, index) => new SagaLedger(world, shape, idOf(index), rejects))
+    const steps = addSteps(world, services, subject, shape, sagas)
+    const waiting = [...sagas]
+    let hasStarted = false
+    /** The calls of this incarnation that are running. */
+    const running = new Set<string>()
+    /** The last call that has thrown. */
+    let lastError = ""
 
-  const failProgress = (): void => {
-    const partial = sagas.find(({ isPartial }) => isPartial)
-    const symptoms = [
-      ...partial ? [`${shown(partial.id)} is neither completed nor compensated: ${partial.inEffect}`] : [],
-      ...Array.from(running, (call) => `${call} does not return`),
-      ...lastError ? [lastError] : [],
-    ]
-    world.fail("progress", `after ${world.now} ms, ${symptoms.join("; ") || "a step is still running"}${IF_SLOW}`)
-  }
-  world.invariant("progress", () => void (running.size > 0 && services.isOverdue && failProgress()))
-
-  const call = async <A>(text: string, method: () => Async<A>) => {
-    running.add(text)
-    const outcome = await attempt(method)
-    running.delete(text)
-    world.note(() => `${text} ${described(outcome)}`)
-    if (!outcome.ok) lastError = `${text} ${described(outcome)}`
-    return outcome
-  }
-
-  const finish = (): void => {
-    for (const { id, isComplete, wasCompensated, wasRejected } of sagas) {
-      if (isComplete) reach("completion")
-      if (wasCompensated) reach("compensation")
-      // Any failure allows an orchestrator to give up.
-      if (isComplete || wasRejected || services.isDisturbed) continue
-      world.fail("nonTriviality", `${shown(id)} does not complete${lastError && `; ${lastError}`}`)
+    const failProgress = (): void => {
+      const partial = sagas.find(({ isPartial }) => isPartial)
+      const symptoms = [
+        ...partial ? [`${shown(partial.id)} is neither completed nor compensated: ${partial.inEffect}`] : [],
+        ...Array.from(running, (call) => `${call} does not return`),
+        ...lastError ? [lastError] : [],
+      ]
+      world.fail("progress", `after ${world.now} ms, ${symptoms.join("; ") || "a step is still running"}${IF_SLOW}`)
     }
-    connector.leaks.check(world.now)
-    world.stop()
-  }
+    world.invariant("progress", () => void (running.size > 0 && services.isOverdue && failProgress()))
 
-  world.process("orchestrator", async () => {
-    const isRestart = hasStarted
-    hasStarted = true
-    running.clear()
-    if (isRestart && sagas.some(({ isPartial }) => isPartial)) reach("interruption")
-    if (isRestart) await sleep(DOWNTIME)
-    const orchestrator = checkMethods("orchestrator of checkSaga", subject.orchestrator(store, [...steps]), ["run"])
-    if (orchestrator.recover !== undefined) methods.add("recover")
-    const recover = async (): Promise<boolean> =>
-      orchestrator.recover === undefined || (await call("recover()", () => orchestrator.recover!())).ok
-    const run = async (saga: SagaLedger): Promise<void> => {
-      const { ok, value = null } = await call(`run(${shown(saga.id)})`, () => orchestrator.run(saga.id))
-      if (ok) reach("success")
-      if (typeof value === "boolean") saga.report(value)
-      else if (value !== null) {
-        throw invalid(`run of checkSaga returns ${shown(value)}; it must return true, false or nothing`)
+    const call = async <A>(text: string, method: () => Async<A>) => {
+      running.add(text)
+      const outcome = await attempt(method)
+      running.delete(text)
+      world.note(() => `${text} ${described(outcome)}`)
+      if (!outcome.ok) lastError = `${text} ${described(outcome)}`
+      return outcome
+    }
+
+    const finish = (): void => {
+      for (const { id, isComplete, wasCompensated, wasRejected } of sagas) {
+        if (isComplete) reach("completion")
+        if (wasCompensated) reach("compensation")
+        // Any failure allows an orchestrator to give up.
+        if (isComplete || wasRejected || services.isDisturbed) continue
+        world.fail("nonTriviality", `${shown(id)} does not complete${lastError && `; ${lastError}`}`)
       }
+      connector.leaks.check(world.now)
+      world.stop()
     }
 
-    /** Calls `recover` periodically until the sagas have ended. It must also leave finished sagas alone. */
-    const settle = async (): Promise<void> => {
-      for (let hasRecovered = true;;) {
-        const isQuiet = await services.quiet(() => sagas.every(({ hasEnded }) => hasEnded), () => WATCHED_STEPS)
-        if (!services.isOverdue) hasRecovered = !isQuiet || await recover()
-        // Work that the recovery has only started gets a moment to show.
-        await sleep(1)
-        // After a fault, a saga without effects may never start. Otherwise it is waiting for a slow worker.
-        const mayStart = !services.isDisturbed && !services.isOverdue
-        const isOpen = sagas.some(({ hasEnded, isPartial }) => isPartial || (mayStart && !hasEnded))
-        if (hasRecovered && services.areIdle && !isOpen) return
-        if (services.isOverdue) return failProgress()
+    world.process("orchestrator", async () => {
+      const isRestart = hasStarted
+      hasStarted = true
+      running.clear()
+      if (isRestart && sagas.some(({ isPartial }) => isPartial)) reach("interruption")
+      if (isRestart) await sleep(DOWNTIME)
+      const orchestrator = checkMethods("orchestrator of checkSaga", subject.orchestrator(store, [...steps]), ["run"])
+      if (orchestrator.recover !== undefined) methods.add("recover")
+      const recover = async (): Promise<boolean> =>
+        orchestrator.recover === undefined || (await call("recover()", () => orchestrator.recover!())).ok
+      const run = async (saga: SagaLedger): Promise<void> => {
+        const { ok, value = null } = await call(`run(${shown(saga.id)})`, () => orchestrator.run(saga.id))
+        if (ok) reach("success")
+        if (typeof value === "boolean") saga.report(value)
+        else if (value !== null) {
+          throw invalid(`run of checkSaga returns ${shown(value)}; it must return true, false or nothing`)
+        }
       }
-    }
 
-    if (isRestart) await recover()
-    while (waiting.length > 0) await Promise.all(waiting.splice(0, plan.isConcurrent ? Infinity : 1).map(run))
-    await settle()
-    if (plan.lingers) await services.linger().then(recover).then(settle)
-    finish()
-  }, { restart: true })
-}
+      /** Calls `recover` periodically until the sagas have ended. It must also leave finished sagas alone. */
+      const settle = async (): Promise<void> => {
+        for (let hasRecovered = true;;) {
+          const isQuiet = await services.quiet(() => sagas.every(({ hasEnded }) => hasEnded), () => WATCHED_STEPS)
+          if (!services.isOverdue) hasRecovered = !isQuiet || await recover()
+          // Work that the recovery has only started gets a moment to show.
+          await sleep(1)
+          // After a fault, a saga without effects may never start. Otherwise it is waiting for a slow worker.
+          const mayStart = !services.isDisturbed && !services.isOverdue
+          const isOpen = sagas.some(({ hasEnded, isPartial }) => isPartial || (mayStart && !hasEnded))
+          if (hasRecovered && services.areIdle && !isOpen) return
+          if (services.isOverdue) return failProgress()
+        }
+      }
+
+      if (isRestart) await recover()
+      while (waiting.length > 0) await Promise.all(waiting.splice(0, plan.isConcurrent ? Infinity : 1).map(run))
+      await settle()
+      if (plan.lingers) await services.linger().then(recover).then(settle)
+      finish()
+    }, { restart: true })
+  }
 
 const shapeOf = (subject: SagaSubject<any, any>): SagaShape => {
   const { ordered = true, pivot, steps = ["reserve", "charge", "ship"] } = subject

@@ -96,10 +96,11 @@ const searchWorkloads = async <Plan extends ServicePlan>(
   for (const [fault, plan] of kit.fixed) {
     if (steps >= effort * budget.fixed) break
     fixed++
-    const violation = await search(plan, { [fault]: 1 }, {
-      maxDeviations: 1,
-      maxTotalSteps: Math.ceil(effort * SHARE.fixed),
-    })
+    const violation = await search(
+      plan,
+      { [fault]: 1 },
+      { maxDeviations: 1, maxTotalSteps: Math.ceil(effort * SHARE.fixed) },
+    )
     if (violation !== undefined) return violation
   }
   const fc = await loadFastCheck(kit.name)

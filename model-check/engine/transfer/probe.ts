@@ -72,9 +72,11 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
   }
   let failure = ""
   try {
-    search = new ExplicitSearch(model, { keepGoing: true, symmetry: false, onCall: observed }, {
-      stores: { ...inMemory, visited: () => visited },
-    })
+    search = new ExplicitSearch(
+      model,
+      { keepGoing: true, symmetry: false, onCall: observed },
+      { stores: { ...inMemory, visited: () => visited } },
+    )
     search.run(Infinity)
   } catch (error) {
     // Only hash an error in the model, because the real search will find and report it. But rethrow `ImpureFunction`,

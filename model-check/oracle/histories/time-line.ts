@@ -250,10 +250,10 @@ export const timeLinePage = <Operation, Result>(
 ${picture}
 </div>
 <p class="legend">One lane per process; time runs left to right.${
-    isWrong ? " Red: these results conflict. ✕: one of these should come next, but none can." : ""
-  } Small numbers: the order that was found. Dashed and grey: unknown outcome. Struck out: failed.${
-    left === 0 ? "" : ` ${left.toLocaleString("en-US")} other operations are not shown.`
-  }</p>
+  isWrong ? " Red: these results conflict. ✕: one of these should come next, but none can." : ""
+} Small numbers: the order that was found. Dashed and grey: unknown outcome. Struck out: failed.${
+  left === 0 ? "" : ` ${left.toLocaleString("en-US")} other operations are not shown.`
+}</p>
 <pre>${escaped(reason)}</pre>
 </main>
 <script>

@@ -36,22 +36,25 @@ export class FieldReads {
   /** Wraps a view of the state, or of the record at `path` in it, so that reads of its values' fields are recorded. */
   view(view: object, path: ReadonlyArray<string> = []): object {
     // The target is empty because a proxy must return the fields of a frozen target unchanged.
-    return new Proxy({}, {
-      get: (_, key) => {
-        const value = (view as Fields)[key]
-        if (typeof key !== "string") return value
-        const inner = [...path, key]
-        const below = this.#paths.find((other) => inner.every((part, index) => other[index] === part))
-        if (below === undefined) return value
-        return below.length === inner.length ? this.#tracked(value) : this.view(value as object, inner)
+    return new Proxy(
+      {},
+      {
+        get: (_, key) => {
+          const value = (view as Fields)[key]
+          if (typeof key !== "string") return value
+          const inner = [...path, key]
+          const below = this.#paths.find((other) => inner.every((part, index) => other[index] === part))
+          if (below === undefined) return value
+          return below.length === inner.length ? this.#tracked(value) : this.view(value as object, inner)
+        },
+        has: (_, key) => key in view,
+        ownKeys: () => Reflect.ownKeys(view),
+        getOwnPropertyDescriptor: (_, key) => {
+          const descriptor = Reflect.getOwnPropertyDescriptor(view, key)
+          return descriptor && { ...descriptor, configurable: true }
+        },
       },
-      has: (_, key) => key in view,
-      ownKeys: () => Reflect.ownKeys(view),
-      getOwnPropertyDescriptor: (_, key) => {
-        const descriptor = Reflect.getOwnPropertyDescriptor(view, key)
-        return descriptor && { ...descriptor, configurable: true }
-      },
-    })
+    )
   }
 
   /** The fields of a value that were read, as `name.field = value`; the whole value if all or none of it was read. */

@@ -20,8 +20,9 @@ const BEHIND_POOLER =
 const KEEP_BACKEND = "begin isolation level read committed; set local idle_in_transaction_session_timeout = 0"
 
 /** A notice to a client that has gone would end the backend. */
-const settingsOf = (name: string): string =>
-  `${NO_TIMEOUTS}; set client_min_messages = error; set application_name = '${name}';
+const settingsOf = (
+  name: string,
+): string => `${NO_TIMEOUTS}; set client_min_messages = error; set application_name = '${name}';
   set default_transaction_isolation = 'read committed'`
 
 /**

@@ -12,8 +12,7 @@ import { syntaxAt, type Tokens } from "./sql.ts"
 type Client = Pick<Pool, "query">
 
 /** The query for the name of a database, if it exists and lacks the mark. */
-const unmarked = (name: string): string =>
-  `select quote_ident(datname) as name from pg_catalog.pg_database
+const unmarked = (name: string): string => `select quote_ident(datname) as name from pg_catalog.pg_database
   where datname = ${name} and shobj_description(oid, 'pg_database') is distinct from 'disposable'`
 
 /** A write to a foreign table changes another database, whose own mark is out of reach. */

@@ -70,14 +70,15 @@ const unhealthySelected = (constants: Constants): AnyModel => {
   return showing(system, withoutPanic, "onlyAble")
 }
 
-const broken = (
-  property: string,
-  change: (constants: Constants) => Variation,
-) =>
-(constants: Constants): AnyModel => {
-  const system = checked(constants, change(constants))
-  return showing(system, healthy(system), property)
-}
+const broken =
+  (
+    property: string,
+    change: (constants: Constants) => Variation,
+  ) =>
+  (constants: Constants): AnyModel => {
+    const system = checked(constants, change(constants))
+    return showing(system, healthy(system), property)
+  }
 
 /** One failed probe marks a backend unhealthy, regardless of the threshold. */
 const hasty = broken("patient", ({ rise }) => ({ check: healthCheck({ fall: 1, rise }) }))
@@ -182,7 +183,7 @@ export const healthCheckSuite: Suite = suite({
       ejection: (s) => s.ejections.ejected.length > 0,
       panic: (s, { backends, panic }) =>
         100 * names("b", backends).filter((b) => s.health[b].healthy && !s.ejections.ejected.includes(b)).length <
-          panic * backends,
+        panic * backends,
     },
     progress: routes,
   },

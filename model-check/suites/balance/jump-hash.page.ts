@@ -56,10 +56,11 @@ export const jumpHashPage: ProtocolPage = {
           choose: (state, request, choice) => {
             const members = request.candidates.map(({ name }) => name)
             return {
-              ...jumpHashing.choose({ members }, {
-                ...request,
-                candidates: backends(Object.fromEntries(members.map((name) => [name, 1]))),
-              }, choice),
+              ...jumpHashing.choose(
+                { members },
+                { ...request, candidates: backends(Object.fromEntries(members.map((name) => [name, 1]))) },
+                choice,
+              ),
               state,
             }
           },

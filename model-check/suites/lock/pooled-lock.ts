@@ -60,9 +60,12 @@ const pinned = modelWith({}, allProperties, { starvationFree })
 const singleClient = modelWith({ reuse: "last" }, mutualExclusion, { noDeadlock, poolIsFree })
 
 /** Two clients share the session that owns the lock, so it is acquired reentrantly and needs two unlocks. */
-const takenTwice = modelWith({}, { freedByAsManyUnlocks }, {
-  mayHaveItTwice: ({ reachable }) => reachable((s) => s.state.database.holds === 2),
-}, { poolIsFree })
+const takenTwice = modelWith(
+  {},
+  { freedByAsManyUnlocks },
+  { mayHaveItTwice: ({ reachable }) => reachable((s) => s.state.database.holds === 2) },
+  { poolIsFree },
+)
 
 const session = { pooling: "session", lock: "session", clients: 2, sessions: 2, entries: 1 } as const
 /** A session-level lock with transaction pooling. */

@@ -114,10 +114,11 @@ export const pessimisticLockExclusionProof: Proof = proof(
           const { asked, ends, extension, phase, requests } = state
           return s.sent("Acquire", { from: c }).every(({ request, sentAt }) =>
             phase !== "waiting" || request !== requests || hasStarted(ends.even, sentAt)
-          ) && s.sent("Extend", { from: c }).every((sent) =>
-            phase !== "holding" || sent.request !== requests || sent.extension <= extension ||
-            hasStarted(endOf(state, asked), sent.sentAt)
-          )
+          ) &&
+            s.sent("Extend", { from: c }).every((sent) =>
+              phase !== "holding" || sent.request !== requests || sent.extension <= extension ||
+              hasStarted(endOf(state, asked), sent.sentAt)
+            )
         }), { uses: ["clientsWait", "numbersAreUsed"] }),
       grantsAreCovered: lemma(
         "The server's lease covers each validity that it has granted.",

@@ -63,14 +63,17 @@ export type Balances = { readonly [account: string]: number }
  * @category Data types
  */
 export const bank = (initial: Balances): SequentialObject<Balances, BankOperation, BankResult> =>
-  withOperationSchemas({ operations: BankOperation.cases, results: BankResult.cases }, {
-    initial,
-    isQuery: ({ _tag }) => _tag === "Balances",
-    apply: (state, operation) => {
-      if (operation._tag === "Balances") return [state, { _tag: "BalancesOk", balances: state }]
-      const { amount, from, to } = operation
-      if ((state[from] ?? 0) < amount) return [state, { _tag: "TransferOk", moved: false }]
-      const taken = { ...state, [from]: (state[from] ?? 0) - amount }
-      return [{ ...taken, [to]: (taken[to] ?? 0) + amount }, { _tag: "TransferOk", moved: true }]
+  withOperationSchemas(
+    { operations: BankOperation.cases, results: BankResult.cases },
+    {
+      initial,
+      isQuery: ({ _tag }) => _tag === "Balances",
+      apply: (state, operation) => {
+        if (operation._tag === "Balances") return [state, { _tag: "BalancesOk", balances: state }]
+        const { amount, from, to } = operation
+        if ((state[from] ?? 0) < amount) return [state, { _tag: "TransferOk", moved: false }]
+        const taken = { ...state, [from]: (state[from] ?? 0) - amount }
+        return [{ ...taken, [to]: (taken[to] ?? 0) + amount }, { _tag: "TransferOk", moved: true }]
+      },
     },
-  })
+  )

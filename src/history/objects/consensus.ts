@@ -63,15 +63,18 @@ export type ConsensusResult = typeof ConsensusResult.Type
  * @category Commit and consensus
  */
 export const consensus = (): SequentialObject<ReadonlyArray<unknown>, ConsensusOperation, ConsensusResult> =>
-  withOperationSchemas({ operations: ConsensusOperation.cases, results: ConsensusResult.cases }, {
-    initial: [],
-    part: ({ instance }) => instance,
-    isQuery: ({ _tag }) => _tag === "Learn",
-    apply: (decided, operation) => {
-      if (operation._tag === "Learn") {
-        return [decided, { _tag: "LearnOk", value: decided.length === 0 ? null : decided[0] }]
-      }
-      const [value] = decided.length === 0 ? [operation.value] : decided
-      return [[value], { _tag: "ProposeOk", value }]
+  withOperationSchemas(
+    { operations: ConsensusOperation.cases, results: ConsensusResult.cases },
+    {
+      initial: [],
+      part: ({ instance }) => instance,
+      isQuery: ({ _tag }) => _tag === "Learn",
+      apply: (decided, operation) => {
+        if (operation._tag === "Learn") {
+          return [decided, { _tag: "LearnOk", value: decided.length === 0 ? null : decided[0] }]
+        }
+        const [value] = decided.length === 0 ? [operation.value] : decided
+        return [[value], { _tag: "ProposeOk", value }]
+      },
     },
-  })
+  )

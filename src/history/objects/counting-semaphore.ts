@@ -64,19 +64,22 @@ export type SemaphoreResult = typeof SemaphoreResult.Type
 export const countingSemaphore = (
   permits: number,
 ): NondeterministicObject<number, SemaphoreOperation, SemaphoreResult> =>
-  withResultTags({ operations: SemaphoreOperation.cases, results: SemaphoreResult.cases }, {
-    initial: permits,
-    step: (left, operation, answer) => {
-      if (operation._tag === "Release") {
-        return left + operation.permits <= permits ? [left + operation.permits] : []
-      }
-      const enough = left >= operation.permits
-      if (
-        operation._tag === "TryAcquire" && answer?.result._tag === "TryAcquireOk" && answer.result.acquired !== enough
-      ) {
-        return []
-      }
-      if (enough) return [left - operation.permits]
-      return operation._tag === "Acquire" ? [] : [left]
+  withResultTags(
+    { operations: SemaphoreOperation.cases, results: SemaphoreResult.cases },
+    {
+      initial: permits,
+      step: (left, operation, answer) => {
+        if (operation._tag === "Release") {
+          return left + operation.permits <= permits ? [left + operation.permits] : []
+        }
+        const enough = left >= operation.permits
+        if (
+          operation._tag === "TryAcquire" && answer?.result._tag === "TryAcquireOk" && answer.result.acquired !== enough
+        ) {
+          return []
+        }
+        if (enough) return [left - operation.permits]
+        return operation._tag === "Acquire" ? [] : [left]
+      },
     },
-  })
+  )

@@ -71,17 +71,20 @@ export interface FencedLockState {
 export const fencedLock = (
   token = 0,
 ): NondeterministicObject<FencedLockState, FencedLockOperation, FencedLockResult> =>
-  withResultTags({ operations: FencedLockOperation.cases, results: FencedLockResult.cases }, {
-    initial: { owner: null, token },
-    owned: { by: ({ owner }) => owner, lost: (state) => ({ ...state, owner: null }) },
-    step: (state, { _tag, owner }, answer) => {
-      if (_tag === "Unlock") {
-        const isOwn = state.owner === owner
-        if (answer?.result._tag === "UnlockOk" && (answer.result.unlocked ?? isOwn) !== isOwn) return []
-        return [isOwn ? { ...state, owner: null } : state]
-      }
-      if (state.owner !== null) return []
-      const given = answer?.result._tag === "LockOk" ? answer.result.token : state.token + 1
-      return given > state.token ? [{ owner, token: given }] : []
+  withResultTags(
+    { operations: FencedLockOperation.cases, results: FencedLockResult.cases },
+    {
+      initial: { owner: null, token },
+      owned: { by: ({ owner }) => owner, lost: (state) => ({ ...state, owner: null }) },
+      step: (state, { _tag, owner }, answer) => {
+        if (_tag === "Unlock") {
+          const isOwn = state.owner === owner
+          if (answer?.result._tag === "UnlockOk" && (answer.result.unlocked ?? isOwn) !== isOwn) return []
+          return [isOwn ? { ...state, owner: null } : state]
+        }
+        if (state.owner !== null) return []
+        const given = answer?.result._tag === "LockOk" ? answer.result.token : state.token + 1
+        return given > state.token ? [{ owner, token: given }] : []
+      },
     },
-  })
+  )

@@ -54,7 +54,10 @@ export type FencedResourceResult = typeof FencedResourceResult.Type
  * @category Locks
  */
 export const fencedResource = (): SequentialObject<number, FencedResourceOperation, FencedResourceResult> =>
-  withOperationSchemas({ operations: FencedResourceOperation.cases, results: FencedResourceResult.cases }, {
-    initial: -Infinity,
-    apply: (greatest, { token }) => [Math.max(greatest, token), { _tag: "AccessOk", accepted: token >= greatest }],
-  })
+  withOperationSchemas(
+    { operations: FencedResourceOperation.cases, results: FencedResourceResult.cases },
+    {
+      initial: -Infinity,
+      apply: (greatest, { token }) => [Math.max(greatest, token), { _tag: "AccessOk", accepted: token >= greatest }],
+    },
+  )

@@ -57,20 +57,23 @@ interface LogStates<S> {
 const logOver = <S>(
   { appended, empty, entries, lengthOf }: LogStates<S>,
 ): SequentialObject<S, LogOperation, LogResult> =>
-  withOperationSchemas({ operations: LogOperation.cases, results: LogResult.cases }, {
-    initial: empty,
-    isQuery: ({ _tag }) => _tag === "Read",
-    isTooLate: (log, operation, result) =>
-      operation._tag === "Append"
-        ? result?._tag === "AppendOk" && result.offset < lengthOf(log)
-        // A negative offset counts from the end, so later appends change what it reads.
-        : result?._tag === "ReadOk" && operation.from >= 0 &&
-          entries(log, operation.from).some((value, index) => encode(value) !== encode(result.values[index])),
-    apply: (log, operation) =>
-      operation._tag === "Append"
-        ? [appended(log, operation.value), { _tag: "AppendOk", offset: lengthOf(log) }]
-        : [log, { _tag: "ReadOk", values: entries(log, operation.from) }],
-  })
+  withOperationSchemas(
+    { operations: LogOperation.cases, results: LogResult.cases },
+    {
+      initial: empty,
+      isQuery: ({ _tag }) => _tag === "Read",
+      isTooLate: (log, operation, result) =>
+        operation._tag === "Append"
+          ? result?._tag === "AppendOk" && result.offset < lengthOf(log)
+          // A negative offset counts from the end, so later appends change what it reads.
+          : result?._tag === "ReadOk" && operation.from >= 0 &&
+            entries(log, operation.from).some((value, index) => encode(value) !== encode(result.values[index])),
+      apply: (log, operation) =>
+        operation._tag === "Append"
+          ? [appended(log, operation.value), { _tag: "AppendOk", offset: lengthOf(log) }]
+          : [log, { _tag: "ReadOk", values: entries(log, operation.from) }],
+    },
+  )
 
 /** A log whose state is the number of a node in a trie of the entries, so that an append copies nothing. */
 const logInTrie = (): SequentialObject<number, LogOperation, LogResult> => {

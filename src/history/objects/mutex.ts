@@ -86,35 +86,38 @@ export const mutex = (
   options: { readonly reentrant?: boolean } = {},
 ): NondeterministicObject<MutexState, MutexOperation, MutexResult> => {
   const { reentrant = false } = knownOptions("mutex", options, ["reentrant"])
-  return withResultTags({ operations: MutexOperation.cases, results: MutexResult.cases }, {
-    initial: FREE,
-    owned: { by: ({ owner }) => owner, lost: () => FREE },
-    ...(!reentrant && {
-      locked: ({ _tag, owner }: MutexOperation, answer: Answer<MutexResult>) => {
-        const isRelease = _tag === "Unlock"
-        if (answer === undefined) return { _tag: isRelease ? "Left" : "Asked", owner }
-        const { result } = answer
-        // The fast path does not handle a result with the wrong tag.
-        if (result?._tag !== `${_tag}Ok`) return undefined
-        if (result._tag === "UnlockOk" && result.unlocked === undefined) return { _tag: "Left", owner }
-        if (result._tag === "UnlockOk") return { _tag: result.unlocked ? "Unlocked" : "NotHeld", owner }
-        return { _tag: result._tag === "LockOk" || result.locked ? "Locked" : "Taken", owner }
+  return withResultTags(
+    { operations: MutexOperation.cases, results: MutexResult.cases },
+    {
+      initial: FREE,
+      owned: { by: ({ owner }) => owner, lost: () => FREE },
+      ...(!reentrant && {
+        locked: ({ _tag, owner }: MutexOperation, answer: Answer<MutexResult>) => {
+          const isRelease = _tag === "Unlock"
+          if (answer === undefined) return { _tag: isRelease ? "Left" : "Asked", owner }
+          const { result } = answer
+          // The fast path does not handle a result with the wrong tag.
+          if (result?._tag !== `${_tag}Ok`) return undefined
+          if (result._tag === "UnlockOk" && result.unlocked === undefined) return { _tag: "Left", owner }
+          if (result._tag === "UnlockOk") return { _tag: result.unlocked ? "Unlocked" : "NotHeld", owner }
+          return { _tag: result._tag === "LockOk" || result.locked ? "Locked" : "Taken", owner }
+        },
+      }),
+      step: (state, operation, answer) => {
+        const { owner } = operation
+        const isOwn = state.owner === owner
+        if (operation._tag === "Unlock") {
+          if (answer?.result._tag === "UnlockOk" && (answer.result.unlocked ?? isOwn) !== isOwn) return []
+          if (!isOwn) return [state]
+          return [state.times > 1 ? { owner, times: state.times - 1 } : FREE]
+        }
+        const mayLock = state.owner === null || (reentrant && isOwn)
+        if (operation._tag === "TryLock" && answer?.result._tag === "TryLockOk" && answer.result.locked !== mayLock) {
+          return []
+        }
+        if (mayLock) return [{ owner, times: state.times + 1 }]
+        return operation._tag === "Lock" ? [] : [state]
       },
-    }),
-    step: (state, operation, answer) => {
-      const { owner } = operation
-      const isOwn = state.owner === owner
-      if (operation._tag === "Unlock") {
-        if (answer?.result._tag === "UnlockOk" && (answer.result.unlocked ?? isOwn) !== isOwn) return []
-        if (!isOwn) return [state]
-        return [state.times > 1 ? { owner, times: state.times - 1 } : FREE]
-      }
-      const mayLock = state.owner === null || (reentrant && isOwn)
-      if (operation._tag === "TryLock" && answer?.result._tag === "TryLockOk" && answer.result.locked !== mayLock) {
-        return []
-      }
-      if (mayLock) return [{ owner, times: state.times + 1 }]
-      return operation._tag === "Lock" ? [] : [state]
     },
-  })
+  )
 }

@@ -53,16 +53,19 @@ export type QueueResult = typeof QueueResult.Type
  * @category Data types
  */
 export const queue = (): SequentialObject<ReadonlyArray<unknown>, QueueOperation, QueueResult> =>
-  withOperationSchemas({ operations: QueueOperation.cases, results: QueueResult.cases }, {
-    initial: [],
-    queued: (operation, answer) => {
-      if (operation._tag === "Enqueue") return { _tag: "Put", value: operation.value }
-      if (answer === undefined) return { _tag: "Unknown" }
-      return answer.result?._tag === "DequeueOk" ? { _tag: "Taken", value: answer.result.value } : { _tag: "Empty" }
+  withOperationSchemas(
+    { operations: QueueOperation.cases, results: QueueResult.cases },
+    {
+      initial: [],
+      queued: (operation, answer) => {
+        if (operation._tag === "Enqueue") return { _tag: "Put", value: operation.value }
+        if (answer === undefined) return { _tag: "Unknown" }
+        return answer.result?._tag === "DequeueOk" ? { _tag: "Taken", value: answer.result.value } : { _tag: "Empty" }
+      },
+      apply: (state, operation) => {
+        if (operation._tag === "Enqueue") return [[...state, operation.value], { _tag: "EnqueueOk" }]
+        const [first, ...others] = state
+        return state.length === 0 ? [state, { _tag: "Empty" }] : [others, { _tag: "DequeueOk", value: first }]
+      },
     },
-    apply: (state, operation) => {
-      if (operation._tag === "Enqueue") return [[...state, operation.value], { _tag: "EnqueueOk" }]
-      const [first, ...others] = state
-      return state.length === 0 ? [state, { _tag: "Empty" }] : [others, { _tag: "DequeueOk", value: first }]
-    },
-  })
+  )

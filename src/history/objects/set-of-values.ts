@@ -61,20 +61,23 @@ export type SetResult = typeof SetResult.Type
  * @category Data types
  */
 export const setOfValues = (): SequentialObject<ReadonlyArray<string>, SetOperation, SetResult> =>
-  withOperationSchemas({ operations: SetOperation.cases, results: SetResult.cases }, {
-    initial: [],
-    part: ({ value }) => encode(value),
-    isQuery: ({ _tag }) => _tag === "Has",
-    apply: (state, operation) => {
-      const value = encode(operation.value)
-      const has = state.includes(value)
-      switch (operation._tag) {
-        case "Add":
-          return [has ? state : [...state, value].toSorted(), { _tag: "AddOk", added: !has }]
-        case "Remove":
-          return [state.filter((member) => member !== value), { _tag: "RemoveOk", removed: has }]
-        case "Has":
-          return [state, { _tag: "HasOk", has }]
-      }
+  withOperationSchemas(
+    { operations: SetOperation.cases, results: SetResult.cases },
+    {
+      initial: [],
+      part: ({ value }) => encode(value),
+      isQuery: ({ _tag }) => _tag === "Has",
+      apply: (state, operation) => {
+        const value = encode(operation.value)
+        const has = state.includes(value)
+        switch (operation._tag) {
+          case "Add":
+            return [has ? state : [...state, value].toSorted(), { _tag: "AddOk", added: !has }]
+          case "Remove":
+            return [state.filter((member) => member !== value), { _tag: "RemoveOk", removed: has }]
+          case "Has":
+            return [state, { _tag: "HasOk", has }]
+        }
+      },
     },
-  })
+  )

@@ -57,17 +57,20 @@ export type CounterResult = typeof CounterResult.Type
  * @category Data types
  */
 export const sharedCounter = (initial = 0): SequentialObject<number, CounterOperation, CounterResult> =>
-  withOperationSchemas({ operations: CounterOperation.cases, results: CounterResult.cases }, {
-    initial,
-    isQuery: ({ _tag }) => _tag === "Read",
-    apply: (state, operation) => {
-      switch (operation._tag) {
-        case "Read":
-          return [state, { _tag: "ReadOk", value: state }]
-        case "Add":
-          return [state + operation.amount, { _tag: "AddOk" }]
-        case "AddAndGet":
-          return [state + operation.amount, { _tag: "AddAndGetOk", value: state + operation.amount }]
-      }
+  withOperationSchemas(
+    { operations: CounterOperation.cases, results: CounterResult.cases },
+    {
+      initial,
+      isQuery: ({ _tag }) => _tag === "Read",
+      apply: (state, operation) => {
+        switch (operation._tag) {
+          case "Read":
+            return [state, { _tag: "ReadOk", value: state }]
+          case "Add":
+            return [state + operation.amount, { _tag: "AddOk" }]
+          case "AddAndGet":
+            return [state + operation.amount, { _tag: "AddAndGetOk", value: state + operation.amount }]
+        }
+      },
     },
-  })
+  )

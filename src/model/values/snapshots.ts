@@ -29,8 +29,11 @@ const privateMembers = new WeakMap<object, boolean>()
 /** Whether a class or one of its ancestors uses a `#private` member. Only its source text reveals that. */
 const hasPrivateMembers = (prototype: object | null): boolean =>
   prototype !== null &&
-  getOrInsert(privateMembers, prototype, () =>
-    PRIVATE_READ.test(String(prototype.constructor)) || hasPrivateMembers(Object.getPrototypeOf(prototype)))
+  getOrInsert(
+    privateMembers,
+    prototype,
+    () => PRIVATE_READ.test(String(prototype.constructor)) || hasPrivateMembers(Object.getPrototypeOf(prototype)),
+  )
 
 /** Whether a value can never change. Freezing stops neither a getter nor a method that changes hidden contents. */
 const isConstant = (value: unknown): boolean =>

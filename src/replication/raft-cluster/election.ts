@@ -126,17 +126,18 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
    */
   const mayCampaign = (state: State): boolean => state.currentTerm < lastTerm && mayBeMember(state, self)
 
-  const count = (phase: "PreCandidate" | "Candidate") =>
-  (
-    state: State,
-    { term, voteGranted }: Termed & { readonly voteGranted: boolean },
-    { from: voter }: { readonly from: string },
-  ) => {
-    const { currentTerm, role } = state
-    // A vote counts only in its own phase and term, and once.
-    if (role._tag !== phase || term !== currentTerm || !voteGranted || role.votes.includes(voter)) return ignore
-    return tally(settings, { ...state, role: { ...role, votes: including(role.votes, voter) } })
-  }
+  const count =
+    (phase: "PreCandidate" | "Candidate") =>
+    (
+      state: State,
+      { term, voteGranted }: Termed & { readonly voteGranted: boolean },
+      { from: voter }: { readonly from: string },
+    ) => {
+      const { currentTerm, role } = state
+      // A vote counts only in its own phase and term, and once.
+      if (role._tag !== phase || term !== currentTerm || !voteGranted || role.votes.includes(voter)) return ignore
+      return tally(settings, { ...state, role: { ...role, votes: including(role.votes, voter) } })
+    }
 
   return [
     {

@@ -132,8 +132,10 @@ export const worldOf = (
     forgotten: (instance) =>
       journal.afterwards(
         Effect.suspend(() =>
-          Effect.forEach(waiters.take(instance), ({ done, input }) =>
-            Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
+          Effect.forEach(
+            waiters.take(instance),
+            ({ done, input }) => Deferred.fail(done, new InputIgnored({ node: name, input, instance })),
+          )
         ),
       ),
     dropped: (from, cause) => logDropped(node, from, cause),

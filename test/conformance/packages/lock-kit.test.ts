@@ -182,14 +182,20 @@ describe("the lock kit", { timeout: 600_000 }, () => {
       await section(() => mutex.isAcquired).finally(() => mutex.release())
     }],
   ])("finds that %s does not tell an owner whose messages are late", async (_, withLock) => {
-    const { report } = await checkLock({
-      lease: LEASE,
-      renews: true,
-      detectsLoss: true,
-      remote: { volatile: true },
-      store: () => flushed(real[0]),
-      client: (redis) => ({ withLock: (section: any) => withLock(redis, section), isHeld: (isHeld: any) => isHeld() }),
-    }, { without: ["lost", "pause"] })
+    const { report } = await checkLock(
+      {
+        lease: LEASE,
+        renews: true,
+        detectsLoss: true,
+        remote: { volatile: true },
+        store: () => flushed(real[0]),
+        client: (redis) => ({
+          withLock: (section: any) => withLock(redis, section),
+          isHeld: (isHeld: any) => isHeld(),
+        }),
+      },
+      { without: ["lost", "pause"] },
+    )
     expect(report).toMatch(/mutualExclusion is violated[^]*isHeld of \w returns true/)
   })
 
@@ -261,26 +267,31 @@ describe("the lock kit", { timeout: 600_000 }, () => {
     type Done = (error: Error | null, result?: unknown) => void
     const failure = (code: string): Error => Object.assign(new Error(code), { code })
     const check = (without: NonNullable<KitOptions["without"]>) =>
-      checkLock({
-        lease: 10_000,
-        remote: { callbacks: true },
-        store: () => {
-          let mtime: Date | undefined
-          const existing = (done: Done, use: () => unknown): void => mtime ? done(null, use()) : done(failure("ENOENT"))
-          return {
-            mkdir: (_path: string, done: Done) =>
-              mtime ? done(failure("EEXIST")) : done(null, void (mtime = new Date())),
-            stat: (_path: string, done: Done) => existing(done, () => ({ mtime })),
-            utimes: (_path: string, _atime: Date, time: Date, done: Done) => existing(done, () => void (mtime = time)),
-            rmdir: (_path: string, done: Done) => existing(done, () => mtime = undefined),
-          }
+      checkLock(
+        {
+          lease: 10_000,
+          remote: { callbacks: true },
+          store: () => {
+            let mtime: Date | undefined
+            const existing = (done: Done, use: () => unknown): void =>
+              mtime ? done(null, use()) : done(failure("ENOENT"))
+            return {
+              mkdir: (_path: string, done: Done) =>
+                mtime ? done(failure("EEXIST")) : done(null, void (mtime = new Date())),
+              stat: (_path: string, done: Done) => existing(done, () => ({ mtime })),
+              utimes: (_path: string, _atime: Date, time: Date, done: Done) =>
+                existing(done, () => void (mtime = time)),
+              rmdir: (_path: string, done: Done) => existing(done, () => mtime = undefined),
+            }
+          },
+          client: (disk, id) => {
+            // The package keeps state on `fs` and, by file, in a module. So each client has its own of both.
+            const options = { fs: { ...disk }, lockfilePath: "/lock", realpath: false, onCompromised() {} }
+            return { tryAcquire: () => lockfile.lock(`/${id}`, options), release: (release) => release() }
+          },
         },
-        client: (disk, id) => {
-          // The package keeps state on `fs` and, by file, in a module. So each client has its own of both.
-          const options = { fs: { ...disk }, lockfilePath: "/lock", realpath: false, onCompromised() {} }
-          return { tryAcquire: () => lockfile.lock(`/${id}`, options), release: (release) => release() }
-        },
-      }, { without })
+        { without },
+      )
     expect((await check(["pause", "late", "lost"])).report).toMatch(/mutualExclusion is violated[^]*crashes/)
     expect((await check(["crash", "late", "lost"])).report).toMatch(/mutualExclusion is violated[^]*pauses/)
   })

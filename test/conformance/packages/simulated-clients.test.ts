@@ -296,12 +296,10 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     const outcomes = await outcomesOf((world, record) => {
       world.redis(own)
       world.process("a", async () => {
-        assert.deepEqual([await own.lease(bytes, bytes), await read(), await sleep(10), await read()], [
-          10,
-          bytes,
-          undefined,
-          null,
-        ])
+        assert.deepEqual(
+          [await own.lease(bytes, bytes), await read(), await sleep(10), await read()],
+          [10, bytes, undefined, null],
+        )
         record(String(await own.multi().lease("other", "1").exec()).replace(",", ""))
       })
       world.process("b", () => own.get("key"))
@@ -382,13 +380,13 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     const reader = (adds: boolean) =>
       run(async (world) => {
         await send("XADD", "key", "1-1", "f", "old")
-        world.process("reader", async () =>
-          assert.match(JSON.stringify(await send("XREAD", "BLOCK", "0", "STREAMS", "key", "$")), /^(?!.*old).*new/))
+        world.process(
+          "reader",
+          async () =>
+            assert.match(JSON.stringify(await send("XREAD", "BLOCK", "0", "STREAMS", "key", "$")), /^(?!.*old).*new/),
+        )
         if (adds) {
-          world.process("writer", () =>
-            sleep(5).then(() =>
-              send("XADD", "key", "*", "f", "new")
-            ))
+          world.process("writer", () => sleep(5).then(() => send("XADD", "key", "*", "f", "new")))
         }
       })
     expect((await reader(true)).verdict).toBe("holds")

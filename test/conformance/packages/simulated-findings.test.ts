@@ -253,15 +253,19 @@ describe("in simulation", () => {
       const existing = (done: Done, use: (found: NonNullable<typeof directory>) => unknown): void =>
         directory === undefined ? done(failure("ENOENT")) : done(null, use(directory))
       return (name: string) => {
-        const fs = world.remote("disk", {
-          mkdir: (_path: string, done: Done) =>
-            directory ? done(failure("EEXIST")) : done((directory = { owner: name, mtime: new Date() }, null)),
-          stat: (_path: string, done: Done) => existing(done, ({ mtime }) => ({ mtime })),
-          utimes: (_path: string, _atime: Date, mtime: Date, done: Done) =>
-            existing(done, (found) => void (found.mtime = mtime)),
-          rmdir: (_path: string, done: Done) =>
-            existing(done, ({ owner }) => (onRemove(owner, name), directory = undefined)),
-        }, { callbacks: true })
+        const fs = world.remote(
+          "disk",
+          {
+            mkdir: (_path: string, done: Done) =>
+              directory ? done(failure("EEXIST")) : done((directory = { owner: name, mtime: new Date() }, null)),
+            stat: (_path: string, done: Done) => existing(done, ({ mtime }) => ({ mtime })),
+            utimes: (_path: string, _atime: Date, mtime: Date, done: Done) =>
+              existing(done, (found) => void (found.mtime = mtime)),
+            rmdir: (_path: string, done: Done) =>
+              existing(done, ({ owner }) => (onRemove(owner, name), directory = undefined)),
+          },
+          { callbacks: true },
+        )
         // The package keeps its locks in a module, by file. So each process names another file for the same lock.
         return () => lockfile.lock(`/${name}`, { fs, lockfilePath: "/lock", realpath: false, onCompromised: () => {} })
       }

@@ -352,9 +352,10 @@ describe("a correct lock is not blamed", { timeout: 600_000 }, () => {
     await pool.query("create function real_now() returns timestamptz as 'select clock_timestamp()' language sql")
     const client = (db: Pool) => leaseRow(db, undefined, "real_now()")
     expect(
-      await checkLock({ lease: 2_000, store: freeLease, client, remote: { virtualTime: false } }, {
-        without: ["pause"],
-      }),
+      await checkLock(
+        { lease: 2_000, store: freeLease, client, remote: { virtualTime: false } },
+        { without: ["pause"] },
+      ),
     )
       .toMatchObject({ verdict: "incomplete", report: expect.stringContaining("real_now") })
   })

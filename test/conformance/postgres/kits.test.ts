@@ -106,23 +106,26 @@ it.each([["NX", /^checkLock passed/], ["GET", /mutualExclusion is violated/]])(
 )
 
 it("warns of a deadlock that needs no fault, even if the code catches it", async () => {
-  const { verdict, warnings } = await checkOptimisticLock({
-    sharedClient: false,
-    store: () => reset().then(() => pool),
-    client: (db, id) => ({
-      read: () => balanceIn(db),
-      async update(change) {
-        const client = await db.connect()
-        await client.query("begin")
-        for (const row of id === "b" ? [2, 1] : [1, 2]) {
-          await client.query("update accounts set balance = balance + $1 where id = $2", [change(0), row]).catch(
-            () => {},
-          )
-        }
-        return (await client.query("commit").finally(() => client.release())).command === "COMMIT"
-      },
-    }),
-  }, { ...QUICK, without: ["lost", "late", "crash"] })
+  const { verdict, warnings } = await checkOptimisticLock(
+    {
+      sharedClient: false,
+      store: () => reset().then(() => pool),
+      client: (db, id) => ({
+        read: () => balanceIn(db),
+        async update(change) {
+          const client = await db.connect()
+          await client.query("begin")
+          for (const row of id === "b" ? [2, 1] : [1, 2]) {
+            await client.query("update accounts set balance = balance + $1 where id = $2", [change(0), row]).catch(
+              () => {},
+            )
+          }
+          return (await client.query("commit").finally(() => client.release())).command === "COMMIT"
+        },
+      }),
+    },
+    { ...QUICK, without: ["lost", "late", "crash"] },
+  )
   expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["passed", ["deadlock"]])
 })
 
@@ -131,13 +134,16 @@ it.each([{ rows: [2, 1], expected: ["deadlock"] }, ...all ? [{ rows: [1, 2], exp
   async ({ expected, rows }) => {
     const add = "insert into accounts select unnest($1::int[]), $2 on conflict (id) do update " +
       "set balance = accounts.balance + $2"
-    const { verdict, warnings } = await checkOptimisticLock({
-      store: () => reset().then(() => pool),
-      client: (db, id) => ({
-        read: () => balanceIn(db),
-        update: (change) => db.query(add, [id === "b" ? rows : [1, 2], change(0)]).then(() => true),
-      }),
-    }, { effort: 0.02, without: ["lost", "late", "crash"] })
+    const { verdict, warnings } = await checkOptimisticLock(
+      {
+        store: () => reset().then(() => pool),
+        client: (db, id) => ({
+          read: () => balanceIn(db),
+          update: (change) => db.query(add, [id === "b" ? rows : [1, 2], change(0)]).then(() => true),
+        }),
+      },
+      { effort: 0.02, without: ["lost", "late", "crash"] },
+    )
     expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["passed", expected])
   },
 )
@@ -149,21 +155,24 @@ it.each<[string, StoreOptions, RegExp, number]>([
 ])("a lease that ends at a default, as %s with %o", async (user, remote, expected, changes) => {
   const own = newPool({ user })
   await pool.query("delete from changes")
-  const { report } = await checkLock({
-    sharedClient: false,
-    lease: 100_000,
-    remote,
-    store: () => reset().then(() => own),
-    client: (db) => ({
-      async tryAcquire() {
-        const owner = crypto.randomUUID()
-        const claim = `insert into leases (owner) values ($1)
+  const { report } = await checkLock(
+    {
+      sharedClient: false,
+      lease: 100_000,
+      remote,
+      store: () => reset().then(() => own),
+      client: (db) => ({
+        async tryAcquire() {
+          const owner = crypto.randomUUID()
+          const claim = `insert into leases (owner) values ($1)
           on conflict (id) do update set owner = $1, until = excluded.until where leases.until <= now()`
-        return (await db.query(claim, [owner])).rowCount === 1 && owner
-      },
-      release: (owner: string) => db.query("delete from leases where owner = $1", [owner]),
-    }),
-  }, { ...QUICK, without: ["pause"] })
+          return (await db.query(claim, [owner])).rowCount === 1 && owner
+        },
+        release: (owner: string) => db.query("delete from leases where owner = $1", [owner]),
+      }),
+    },
+    { ...QUICK, without: ["pause"] },
+  )
   expect(report).toMatch(expected)
   expect((await pool.query("select from changes")).rowCount).toBe(changes)
 })

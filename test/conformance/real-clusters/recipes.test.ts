@@ -27,13 +27,16 @@ it("an outage reaches a daemon under tini", async () => {
   const script = `"$0" --port $1 --bind 127.0.0.1 --daemonize yes --pidfile pid --save '' && exec sleep 600`
   const atPrimary = ({ id, port }: ClusterNode, ...command: Array<string>) =>
     id === 0 ? redisCommand(port, ...command) : Promise.reject(new Error("a spare"))
-  const { report } = await check({
-    nodes: 2,
-    command: ({ port }) => [...tini, "-s", "--", "sh", "-c", script, path, `${port}`],
-    isLeader: async ({ id }) => id === 0,
-    write: (node, key, value) => atPrimary(node, "SET", key, value),
-    read: (node, key) => atPrimary(node, "GET", key),
-  }, { without: ["partition", "pause", "crash"] })
+  const { report } = await check(
+    {
+      nodes: 2,
+      command: ({ port }) => [...tini, "-s", "--", "sh", "-c", script, path, `${port}`],
+      isLeader: async ({ id }) => id === 0,
+      write: (node, key, value) => atPrimary(node, "SET", key, value),
+      read: (node, key) => atPrimary(node, "GET", key),
+    },
+    { without: ["partition", "pause", "crash"] },
+  )
   expect(report).toMatch(/^violated[^]*n0, n1 are killed[^]*→ null/)
 })
 

@@ -67,10 +67,10 @@ listen balancer
   bind 127.0.0.1:${port}
   balance roundrobin
   ${
-          backends.map(({ port, weight }, index) => `server backend-${index} 127.0.0.1:${port} weight ${weight}`).join(
-            "\n  ",
-          )
-        }
+    backends.map(({ port, weight }, index) => `server backend-${index} 127.0.0.1:${port} weight ${weight}`).join(
+      "\n  ",
+    )
+  }
 `,
       ),
     args: () => ["-db", "-f", "haproxy.cfg"],

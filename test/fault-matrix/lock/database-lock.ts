@@ -13,10 +13,13 @@ export const matrices = (["row", "uniqueRow"] as const).map((lock) =>
     safety: (system) => ({
       exclusive: mutualExclusion(system).exclusive,
       // A restarted client forgets its count of commits, so this is stated over the writes that the database can receive.
-      noUpdateLost: system.always({ c: CLIENTS }, (s, { c }) =>
-        s.channels[`${c} → database`].every((message: any) =>
-          message._tag !== "WriteAndRelease" || message.value === s.value.database + 1
-        )),
+      noUpdateLost: system.always(
+        { c: CLIENTS },
+        (s, { c }) =>
+          s.channels[`${c} → database`].every((message: any) =>
+            message._tag !== "WriteAndRelease" || message.value === s.value.database + 1
+          ),
+      ),
     }),
     progress: (system) => ({ noDeadlock: noDeadlock(system) }),
     completes: acquires,

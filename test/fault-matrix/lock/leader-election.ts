@@ -57,9 +57,11 @@ export const matrices = [faultMatrix({
   progress: ({ leadsTo, model }) =>
     model({
       // Renewals are bounded, so every lease expires, and each candidate must then try to take the record.
-      takesOver: leadsTo({ c: CLIENTS }, (s, { c }) =>
-        s.state[c].updates === 0, (s, { c }) =>
-        s.state[c].updates > 0 || s.status[c] === "stopped"),
+      takesOver: leadsTo(
+        { c: CLIENTS },
+        (s, { c }) => s.state[c].updates === 0,
+        (s, { c }) => s.state[c].updates > 0 || s.status[c] === "stopped",
+      ),
     }),
   completes: acquires,
   assumptions: [

@@ -155,9 +155,10 @@ describe("a check", () => {
     // Both are violated by the one jump to 5; longer paths lead to 3 and to 2.
     expect([property(report, "low"), property(report, "lower")]).toMatchObject([{ steps: 1 }, { steps: 1 }])
     expect(report.stopped).toBe("violation")
-    const all = await run({ ...counter, properties: { low: always((s) => s.n < 3), lower: always((s) => s.n < 2) } }, {
-      keepGoing: true,
-    })
+    const all = await run(
+      { ...counter, properties: { low: always((s) => s.n < 3), lower: always((s) => s.n < 2) } },
+      { keepGoing: true },
+    )
     expect([property(all, "low"), property(all, "lower")]).toMatchObject([{ steps: 3 }, { steps: 2 }])
     expect(all.distinct).toBe(10)
   })

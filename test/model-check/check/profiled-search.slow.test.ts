@@ -122,9 +122,9 @@ describe("a profile", () => {
     })
   })
 
-  it("changes nothing else in a report", () => {
+  it("changes nothing else in a report", async () => {
     const rest = (report: Report) => ({ ...report, profile: [], seconds: 0 })
-    fc.assert(
+    await fc.assert(
       fc.property(soundDescription, (description) => {
         const [on, off] = [true, false].map((profile) => checked(randomModel(description), { profile, maxStates: 200 }))
         expect(rest(on)).toEqual(rest(off))

@@ -50,11 +50,14 @@ describe("the kits for nodes", () => {
 
   slow("demand progress only after the failures that a store tolerates", async () => {
     const check = (failures: number) =>
-      checkReplicatedStore<any>({
-        nodes: 2,
-        tolerates: { failures },
-        node: ({ disk, peers }) => ({ get: disk.get, set: disk.set, read: peers[0].get, write: peers[0].set }),
-      }, { effort: 0.01, timeout: 100 })
+      checkReplicatedStore<any>(
+        {
+          nodes: 2,
+          tolerates: { failures },
+          node: ({ disk, peers }) => ({ get: disk.get, set: disk.set, read: peers[0].get, write: peers[0].set }),
+        },
+        { effort: 0.01, timeout: 100 },
+      )
     expect((await check(0)).report).toMatch(/ passed[^]*\d crash[^]*once all nodes are back/)
     expect((await check(1)).property).toBe("progress")
   })
@@ -62,14 +65,17 @@ describe("the kits for nodes", () => {
   slow("inject only the tolerated failures into a store that is unsafe beyond them", async () => {
     // Node 0 serves from memory, so any restart of it loses the data.
     const check = (tolerates: Tolerance) =>
-      checkReplicatedStore<any>({
-        tolerates,
-        node: ({ peers }) => {
-          const data = new Map()
-          const set = (key: string, value: string) => void data.set(key, value)
-          return { get: (key: string) => data.get(key), set, read: peers[0].get, write: peers[0].set }
+      checkReplicatedStore<any>(
+        {
+          tolerates,
+          node: ({ peers }) => {
+            const data = new Map()
+            const set = (key: string, value: string) => void data.set(key, value)
+            return { get: (key: string) => data.get(key), set, read: peers[0].get, write: peers[0].set }
+          },
         },
-      }, { effort: 0.01, timeout: 100 })
+        { effort: 0.01, timeout: 100 },
+      )
     const { limits, report } = await check({ failures: 1, of: [1, 2], beyond: "unsafe" })
     expect(report).toMatch(/ passed[^]*faults: \d+ (crash|partition), \d+ (crash|partition)\n/)
     expect(limits).toContainEqual(
@@ -83,20 +89,23 @@ describe("the kits for nodes", () => {
   slow("demand that a node takes over again after its failure only if it rejoins", async () => {
     // Node 0 has the data. Only the others serve clients, and none of them after a restart.
     const check = (rejoins: boolean) =>
-      checkReplicatedStore<any>({
-        tolerates: { failures: 1, reliable: [0], rejoins, beyond: "unsafe" },
-        node: ({ disk, id, peers }) => {
-          const serves = id > 0 && !disk.get("has run")
-          const refuse = () => Promise.reject(new Error("out of service"))
-          disk.set("has run", true)
-          return {
-            get: disk.get,
-            set: disk.set,
-            read: serves ? peers[0].get : refuse,
-            write: serves ? peers[0].set : refuse,
-          }
+      checkReplicatedStore<any>(
+        {
+          tolerates: { failures: 1, reliable: [0], rejoins, beyond: "unsafe" },
+          node: ({ disk, id, peers }) => {
+            const serves = id > 0 && !disk.get("has run")
+            const refuse = () => Promise.reject(new Error("out of service"))
+            disk.set("has run", true)
+            return {
+              get: disk.get,
+              set: disk.set,
+              read: serves ? peers[0].get : refuse,
+              write: serves ? peers[0].set : refuse,
+            }
+          },
         },
-      }, { effort: 0.01, timeout: 100 })
+        { effort: 0.01, timeout: 100 },
+      )
     expect((await check(false)).report).toMatch(/ passed[^]*\{ rejoins: true \}/)
     expect((await check(true)).property).toBe("progress")
   })
@@ -104,16 +113,19 @@ describe("the kits for nodes", () => {
   slow("crash a node again while it rejoins", async () => {
     // Node 0 has the data. The others serve clients once they have loaded it, which takes a moment after each start.
     const check = (resumesLoading: boolean) =>
-      checkReplicatedStore<any>({
-        tolerates: { failures: 1, reliable: [0], rejoins: true, beyond: "unsafe" },
-        node: ({ disk, id, peers }) => {
-          if (resumesLoading || !disk.get("loading")) setTimeout(() => disk.delete("loading"), 200)
-          disk.set("loading", true)
-          const call = (method: string) => (...args: Array<string>) =>
-            id > 0 && !disk.get("loading") ? peers[0][method](...args) : Promise.reject(new Error("out of service"))
-          return { get: disk.get, set: disk.set, read: call("get"), write: call("set") }
+      checkReplicatedStore<any>(
+        {
+          tolerates: { failures: 1, reliable: [0], rejoins: true, beyond: "unsafe" },
+          node: ({ disk, id, peers }) => {
+            if (resumesLoading || !disk.get("loading")) setTimeout(() => disk.delete("loading"), 200)
+            disk.set("loading", true)
+            const call = (method: string) => (...args: Array<string>) =>
+              id > 0 && !disk.get("loading") ? peers[0][method](...args) : Promise.reject(new Error("out of service"))
+            return { get: disk.get, set: disk.set, read: call("get"), write: call("set") }
+          },
         },
-      }, { effort: 0.02, timeout: 400 })
+        { effort: 0.02, timeout: 400 },
+      )
     expect((await check(true)).report).toMatch(/ passed[^]*a readiness probe/)
     expect((await check(false)).property).toBe("progress")
   })
@@ -121,18 +133,21 @@ describe("the kits for nodes", () => {
   slow("fail the next node as soon as a restarted one is ready", async () => {
     // Each node has a copy in memory. A restarted one fetches its copy from the other, but only after a second.
     const check = (rejoins: NonNullable<Tolerance["rejoins"]>) =>
-      checkReplicatedStore<any>({
-        tolerates: { failures: 1, reliable: [0], rejoins, beyond: "unsafe" },
-        node: ({ disk, id, peers }) => {
-          let hasCopy = id > 0 && !disk.get("has run")
-          disk.set("has run", true)
-          const fetchCopy = () => hasCopy || peers[3 - id].hasCopy().then((has: boolean) => hasCopy ||= has, () => {})
-          if (id > 0) setInterval(fetchCopy, 1_000)
-          const call = (method: string) => (...args: Array<string>) =>
-            hasCopy ? peers[0][method](...args) : Promise.reject(new Error("no copy"))
-          return { get: disk.get, set: disk.set, hasCopy: () => hasCopy, read: call("get"), write: call("set") }
+      checkReplicatedStore<any>(
+        {
+          tolerates: { failures: 1, reliable: [0], rejoins, beyond: "unsafe" },
+          node: ({ disk, id, peers }) => {
+            let hasCopy = id > 0 && !disk.get("has run")
+            disk.set("has run", true)
+            const fetchCopy = () => hasCopy || peers[3 - id].hasCopy().then((has: boolean) => hasCopy ||= has, () => {})
+            if (id > 0) setInterval(fetchCopy, 1_000)
+            const call = (method: string) => (...args: Array<string>) =>
+              hasCopy ? peers[0][method](...args) : Promise.reject(new Error("no copy"))
+            return { get: disk.get, set: disk.set, hasCopy: () => hasCopy, read: call("get"), write: call("set") }
+          },
         },
-      }, { effort: 0.01, timeout: 100 })
+        { effort: 0.01, timeout: 100 },
+      )
     expect((await check(true)).verdict).toBe("passed")
     const { report, verdict } = await check((node) => node.hasCopy())
     expect([verdict, report]).toEqual(["passed", expect.not.stringContaining("readiness probe")])
@@ -141,14 +156,17 @@ describe("the kits for nodes", () => {
   })
 
   slow("let a long execution run to its end", async () => {
-    const { report } = await checkConsensus({
-      node: () => ({
-        async propose() {
-          for (let tick = 0; tick < 8_000; tick++) await new Promise((resolve) => setTimeout(resolve, 1))
-          return "v1"
-        },
-      }),
-    }, { effort: 1e-6 })
+    const { report } = await checkConsensus(
+      {
+        node: () => ({
+          async propose() {
+            for (let tick = 0; tick < 8_000; tick++) await new Promise((resolve) => setTimeout(resolve, 1))
+            return "v1"
+          },
+        }),
+      },
+      { effort: 1e-6 },
+    )
     expect(report).toMatch(/in 1 execution \([23]\d,\d*[1-9]\d* steps/)
     expect(report).not.toContain("rerun it")
   })

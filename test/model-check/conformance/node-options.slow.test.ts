@@ -13,14 +13,17 @@ const sleep = <A>(milliseconds: number, value: A): Promise<A> =>
 
 describe("atomicWrites", () => {
   const check = (options: NodeKitOptions) =>
-    checkConsensus({
-      node: ({ disk }) => {
-        expect(disk.get("ballot")).toBe(disk.get("value"))
-        return {
-          propose: (value: string) => (disk.set("ballot", value), disk.set("value", value), "v1"),
-        }
+    checkConsensus(
+      {
+        node: ({ disk }) => {
+          expect(disk.get("ballot")).toBe(disk.get("value"))
+          return {
+            propose: (value: string) => (disk.set("ballot", value), disk.set("value", value), "v1"),
+          }
+        },
       },
-    }, { effort: 0.003, ...options })
+      { effort: 0.003, ...options },
+    )
 
   it("is an assumption if it is true, and a result names the keys for which that has mattered", async () => {
     const assumption = "No node crashes between consecutive writes of one step ('ballot', 'value'); " +

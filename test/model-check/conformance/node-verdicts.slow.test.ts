@@ -75,27 +75,30 @@ long("the default effort misses a bug of a Raft leader's second term, and the re
 it("a store passes although its retransmissions have backed off for longer than the timeout", async () => {
   const sleep = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds))
   let longest = 0
-  const { verdict } = await checkReplicatedStore({
-    node: ({ disk, peers }) => {
-      // The kit takes a slow start for a slow election, and makes its faults last longer.
-      let queue = sleep(3_000)
-      const enqueue = (call: () => Promise<unknown>): Promise<any> =>
-        queue = queue.then(async () => {
-          for (let delay = 100;; delay *= 2) {
-            const reply = await call().then((value) => ({ value }), () => undefined)
-            if (reply !== undefined) return reply.value
-            longest = Math.max(longest, delay)
-            await sleep(delay)
-          }
-        })
-      return {
-        get: (key: string) => disk.get(key) ?? null,
-        // A retransmitted write takes effect once.
-        set: (key: string, value: string) => disk.get(value) ?? (disk.set(key, value), disk.set(value, true), true),
-        read: (key: string) => enqueue(() => peers[0].get(key)),
-        write: (key: string, value: string) => enqueue(() => peers[0].set(key, value)),
-      }
+  const { verdict } = await checkReplicatedStore(
+    {
+      node: ({ disk, peers }) => {
+        // The kit takes a slow start for a slow election, and makes its faults last longer.
+        let queue = sleep(3_000)
+        const enqueue = (call: () => Promise<unknown>): Promise<any> =>
+          queue = queue.then(async () => {
+            for (let delay = 100;; delay *= 2) {
+              const reply = await call().then((value) => ({ value }), () => undefined)
+              if (reply !== undefined) return reply.value
+              longest = Math.max(longest, delay)
+              await sleep(delay)
+            }
+          })
+        return {
+          get: (key: string) => disk.get(key) ?? null,
+          // A retransmitted write takes effect once.
+          set: (key: string, value: string) => disk.get(value) ?? (disk.set(key, value), disk.set(value, true), true),
+          read: (key: string) => enqueue(() => peers[0].get(key)),
+          write: (key: string, value: string) => enqueue(() => peers[0].set(key, value)),
+        }
+      },
     },
-  }, { without: ["crash"], effort: 0.05, timeout: 3_500 })
+    { without: ["crash"], effort: 0.05, timeout: 3_500 },
+  )
   expect([verdict, longest > 30_000]).toEqual(["passed", true])
 })

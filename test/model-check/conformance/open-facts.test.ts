@@ -116,18 +116,21 @@ slowGroup("a kit asks", () => {
 
   slow("about ordered if a read is sent without waiting for the write before it", async () => {
     const check = (remote: object) =>
-      checkIdempotency({
-        recovers: false,
-        remote,
-        store: (charge) => {
-          const receipts: Record<string, string> = {}
-          return {
-            chargeOnce: async (key: string) => void (receipts[key] ??= charge(key)),
-            find: async (key: string) => receipts[key] ?? "no receipt",
-          }
+      checkIdempotency(
+        {
+          recovers: false,
+          remote,
+          store: (charge) => {
+            const receipts: Record<string, string> = {}
+            return {
+              chargeOnce: async (key: string) => void (receipts[key] ??= charge(key)),
+              find: async (key: string) => receipts[key] ?? "no receipt",
+            }
+          },
+          handler: (db) => async (key) => (await Promise.all([db.chargeOnce(key), db.find(key)]))[1],
         },
-        handler: (db) => async (key) => (await Promise.all([db.chargeOnce(key), db.find(key)]))[1],
-      }, { effort: 0.05, without: ["lost"] })
+        { effort: 0.05, without: ["lost"] },
+      )
     const result = await check({})
     expect(failedFacts(result)).toEqual(["ordered: sameResponse"])
     expect(result.report).toContain("If not, add remote: { ordered: true } to the subject.")
@@ -135,18 +138,21 @@ slowGroup("a kit asks", () => {
   })
 
   slow("about recovers if a fake claims a key and charges it in two calls", async () => {
-    const result = await checkIdempotency({
-      remote: { ordered: true },
-      store: (charge) => {
-        const receipts = new Map<string, string | undefined>()
-        return {
-          claim: async (key: string) => !receipts.has(key) && receipts.set(key, undefined).size > 0,
-          pay: async (key: string) => receipts.set(key, charge(key)).get(key),
-          find: async (key: string) => receipts.get(key),
-        }
+    const result = await checkIdempotency(
+      {
+        remote: { ordered: true },
+        store: (charge) => {
+          const receipts = new Map<string, string | undefined>()
+          return {
+            claim: async (key: string) => !receipts.has(key) && receipts.set(key, undefined).size > 0,
+            pay: async (key: string) => receipts.set(key, charge(key)).get(key),
+            find: async (key: string) => receipts.get(key),
+          }
+        },
+        handler: (db) => async (key) => await db.claim(key) ? db.pay(key) : db.find(key),
       },
-      handler: (db) => async (key) => await db.claim(key) ? db.pay(key) : db.find(key),
-    }, { effort: 0.1 })
+      { effort: 0.1 },
+    )
     expect([result.verdict, ...failedFacts(result)]).toEqual(["incomplete", "recovers: progress"])
   })
 
@@ -172,24 +178,27 @@ slowGroup("a kit asks", () => {
   })
 
   slow("about relays if a relay removes as many events as it has published", async () => {
-    const result = await checkOutbox({
-      store: () => {
-        const orders: Array<string> = []
-        const events: Array<string> = []
-        return {
-          place: async (order: string) => (orders.push(order), events.push(order)),
-          oldest: async () => events[0],
-          dropOldest: async () => events.shift(),
-          orders: async () => orders,
-        }
+    const result = await checkOutbox(
+      {
+        store: () => {
+          const orders: Array<string> = []
+          const events: Array<string> = []
+          return {
+            place: async (order: string) => (orders.push(order), events.push(order)),
+            oldest: async () => events[0],
+            dropOldest: async () => events.shift(),
+            orders: async () => orders,
+          }
+        },
+        service: (db) => (order) => db.place(order),
+        relay: (db, publish) => async () => {
+          const order = await db.oldest()
+          if (order !== undefined) await publish(order).then(() => db.dropOldest())
+        },
+        committed: (db) => db.orders(),
       },
-      service: (db) => (order) => db.place(order),
-      relay: (db, publish) => async () => {
-        const order = await db.oldest()
-        if (order !== undefined) await publish(order).then(() => db.dropOldest())
-      },
-      committed: (db) => db.orders(),
-    }, { ...QUICK, without: ["lost", "late", "crash"] })
+      { ...QUICK, without: ["lost", "late", "crash"] },
+    )
     expect([result.verdict, ...failedFacts(result)]).toEqual(["incomplete", "relays: noLostEvent"])
   })
 })

@@ -46,13 +46,16 @@ describe("a power cut", () => {
 
   /** Node 0 has the only copy, and never syncs it. The others write what they do not need. */
   const central = (tolerates: NonNullable<ReplicatedStoreSubject["tolerates"]>) =>
-    checkReplicatedStore({
-      tolerates,
-      node({ disk, peers }) {
-        disk.write("started", true)
-        return { get: disk.get, set: disk.write, read: peers[0].get, write: peers[0].set }
+    checkReplicatedStore(
+      {
+        tolerates,
+        node({ disk, peers }) {
+          disk.write("started", true)
+          return { get: disk.get, set: disk.write, read: peers[0].get, write: peers[0].set }
+        },
       },
-    }, { effort })
+      { effort },
+    )
 
   it("spares a reliable node", async () => {
     expect((await central({ failures: 1, reliable: [0] })).report).toMatch(/^\w+ passed[^]*\d power cut/)

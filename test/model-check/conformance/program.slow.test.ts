@@ -236,7 +236,7 @@ describe("an error", () => {
     await expect(withProgram(["cat"], async (node) => node).then(check)).rejects.toThrow("has ended; return the kit's")
   })
 
-  it("is the only result of any malformed response", () => {
+  it("is the only result of any malformed response", async () => {
     const fields = Object.fromEntries(
       ["to", "id", "key", "value", "values", "message", "error"].map((key) => [key, fc.jsonValue({ maxDepth: 0 })]),
     )
@@ -247,7 +247,7 @@ describe("an error", () => {
       throw rejection
     }
     const responses = fc.oneof(fc.string(), fc.json(), command.map((one) => JSON.stringify([one])))
-    fc.assert(
+    await fc.assert(
       fc.property(responses, (response) => {
         try {
           for (const command of commandsIn(response, "", fail)) if (command.type === "save") entriesOf(command)

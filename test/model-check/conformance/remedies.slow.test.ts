@@ -12,15 +12,18 @@ const [port] = await freePorts(1)
 
 /** A correct lock that first runs some code. */
 const lockWith = (first: (db: any) => unknown, subject: object = {}) =>
-  checkLock({
-    sharedClient: false,
-    store: () => new Documents<string>(),
-    client: (db, id) => ({
-      tryAcquire: async () => (await first(db), db.put("lock", id, { at: 0 })),
-      release: () => db.delete("lock"),
-    }),
-    ...subject,
-  }, { effort: 0.02 })
+  checkLock(
+    {
+      sharedClient: false,
+      store: () => new Documents<string>(),
+      client: (db, id) => ({
+        tryAcquire: async () => (await first(db), db.put("lock", id, { at: 0 })),
+        release: () => db.delete("lock"),
+      }),
+      ...subject,
+    },
+    { effort: 0.02 },
+  )
 
 const balancerWith = (first: () => unknown) =>
   checkBalancer({ policy: "random", create: () => ({ pick: async () => (await first(), "a") }) })

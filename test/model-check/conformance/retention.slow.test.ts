@@ -32,29 +32,34 @@ class Orders extends Documents<string> {
 }
 
 const check = ({ claim, cleanup, interval, isInStore, polls, receipt, retention }: Design, options?: KitOptions) =>
-  checkIdempotency({
-    ...retention && { retention: retention * MINUTE },
-    ...isInStore && { receipts: (db: Orders, key: string) => db.shipped(key) },
-    store: () => {
-      const db = new Orders()
-      if (cleanup) setInterval(() => db.delete("other"), cleanup * MINUTE).unref()
-      return db
-    },
-    handler: (db, charge) => {
-      if (interval) setInterval(() => db.get("other").catch(() => {}), interval * MINUTE)
-      return async (key) => {
-        if (await db.put(key, "", { at: 0, ttl: claim * MINUTE })) {
-          const value = await (isInStore ? db.ship(key) : charge(key))
-          await db.put(key, value, { ttl: receipt * MINUTE })
-          return value
+  checkIdempotency(
+    {
+      ...retention && { retention: retention * MINUTE },
+      ...isInStore && { receipts: (db: Orders, key: string) => db.shipped(key) },
+      store: () => {
+        const db = new Orders()
+        if (cleanup) {
+          setInterval(() => db.delete("other"), cleanup * MINUTE).unref()
         }
-        for (;; await sleep(100)) {
-          const { value } = await db.get(key)
-          if (value || !polls) return value || undefined
+        return db
+      },
+      handler: (db, charge) => {
+        if (interval) setInterval(() => db.get("other").catch(() => {}), interval * MINUTE)
+        return async (key) => {
+          if (await db.put(key, "", { at: 0, ttl: claim * MINUTE })) {
+            const value = await (isInStore ? db.ship(key) : charge(key))
+            await db.put(key, value, { ttl: receipt * MINUTE })
+            return value
+          }
+          for (;; await sleep(100)) {
+            const { value } = await db.get(key)
+            if (value || !polls) return value || undefined
+          }
         }
-      }
+      },
     },
-  }, { effort: 0.1, ...options })
+    { effort: 0.1, ...options },
+  )
 
 it.each<[Design, KitOptions?]>([
   [{ claim: 5, receipt: 10, retention: 10 }],

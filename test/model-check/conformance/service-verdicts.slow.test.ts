@@ -48,45 +48,51 @@ describe("the saga and outbox kits", () => {
   })
 
   it("wait for a worker that advances a saga every two minutes", async () => {
-    const { verdict } = await checkSaga({
-      store: () => ({}),
-      orchestrator: (_, steps) => {
-        const work = async (id: string) => {
-          for (const step of steps) {
-            await sleep(120_000)
-            if (await step.execute(id)) continue
-            for (const other of steps.toReversed()) await sleep(120_000).then(() => other.compensate(id))
-            return
+    const { verdict } = await checkSaga(
+      {
+        store: () => ({}),
+        orchestrator: (_, steps) => {
+          const work = async (id: string) => {
+            for (const step of steps) {
+              await sleep(120_000)
+              if (await step.execute(id)) continue
+              for (const other of steps.toReversed()) await sleep(120_000).then(() => other.compensate(id))
+              return
+            }
           }
-        }
-        return { run: (id) => void work(id) }
+          return { run: (id) => void work(id) }
+        },
       },
-    }, { without: ["lost", "crash", "late"], effort: 0.02 })
+      { without: ["lost", "crash", "late"], effort: 0.02 },
+    )
     expect(verdict).toBe("passed")
   })
 
   it("wait for a slow consumer, and for the long lease of a relay that polls quickly", async () => {
-    const { report } = await checkOutbox({
-      relays: 1,
-      store: () => new Log<number | null>(),
-      service: (db) => (order) => db.put(order, 0),
-      relay: (db, publish) => async () => {
-        for (;; await sleep(100)) {
-          for (const [order, due] of await db.all()) {
-            if (due === null || due > Date.now()) continue
-            await db.put(order, Date.now() + 120_000)
-            await publish(order)
-            await db.put(order, null)
+    const { report } = await checkOutbox(
+      {
+        relays: 1,
+        store: () => new Log<number | null>(),
+        service: (db) => (order) => db.put(order, 0),
+        relay: (db, publish) => async () => {
+          for (;; await sleep(100)) {
+            for (const [order, due] of await db.all()) {
+              if (due === null || due > Date.now()) continue
+              await db.put(order, Date.now() + 120_000)
+              await publish(order)
+              await db.put(order, null)
+            }
           }
-        }
+        },
+        committed: async (db) => (await db.all()).map(([order]) => order),
+        consumer: ({ apply, disk }) => async (order) => {
+          await sleep(1_100)
+          if (!disk.get(order)) apply(order)
+          disk.set(order, true)
+        },
       },
-      committed: async (db) => (await db.all()).map(([order]) => order),
-      consumer: ({ apply, disk }) => async (order) => {
-        await sleep(1_100)
-        if (!disk.get(order)) apply(order)
-        disk.set(order, true)
-      },
-    }, { without: ["lost"], effort: 0.5 })
+      { without: ["lost"], effort: 0.5 },
+    )
     expect(report).toMatch(/^checkOutbox passed/)
   })
 
@@ -106,16 +112,19 @@ describe("the saga and outbox kits", () => {
 describe("the balancer kit", () => {
   /** Adds a bias to the share of the first backend. */
   const biased = (bias: number, effort: number) =>
-    checkBalancer({
-      policy: "random",
-      create: (backends) => ({
-        pick() {
-          const share = 1 / backends.length + bias
-          const index = randomInt(2 ** 32) / 2 ** 32 < share ? 0 : randomInt(1, backends.length)
-          return backends[index].name
-        },
-      }),
-    }, { effort })
+    checkBalancer(
+      {
+        policy: "random",
+        create: (backends) => ({
+          pick() {
+            const share = 1 / backends.length + bias
+            const index = randomInt(2 ** 32) / 2 ** 32 < share ? 0 : randomInt(1, backends.length)
+            return backends[index].name
+          },
+        }),
+      },
+      { effort },
+    )
 
   it("detects the bias that a passing result states, and not a quarter of it", async () => {
     const { detectableBias, report } = await biased(0, 0.1)
@@ -125,14 +134,17 @@ describe("the balancer kit", () => {
   })
 
   it("finds a byte's remainder that favours the heaviest backend", async () => {
-    const { property } = await checkBalancer({
-      policy: "weightedRandom",
-      create: (backends) => {
-        const tickets = backends.toSorted((a, b) => b.weight - a.weight)
-          .flatMap(({ name, weight }) => Array<string>(weight).fill(name))
-        return { pick: () => tickets[randomInt(256) % tickets.length] }
+    const { property } = await checkBalancer(
+      {
+        policy: "weightedRandom",
+        create: (backends) => {
+          const tickets = backends.toSorted((a, b) => b.weight - a.weight)
+            .flatMap(({ name, weight }) => Array<string>(weight).fill(name))
+          return { pick: () => tickets[randomInt(256) % tickets.length] }
+        },
       },
-    }, { effort: 0.3 })
+      { effort: 0.3 },
+    )
     expect(property).toBe("fairShare")
   })
 

@@ -72,14 +72,17 @@ export const semaphore: Reference = (seed, options) => {
 export const readerWriterLock = (seed: Seed, options?: Parameters<Reference>[1], admits = admitsReadersOrWriter) => {
   const { clientOf, store } = sharedLock(seed, admits)
   const [reader, writer] = [clientOf("read"), clientOf("write")]
-  return checkLock({
-    sharedClient: false,
-    lease: 1_000,
-    detectsLoss: true,
-    sharedMode: true,
-    store,
-    client: (remote, id) => ({ ...writer(remote, id), shared: reader(remote, id) }),
-  }, { ...TIMELY, ...options })
+  return checkLock(
+    {
+      sharedClient: false,
+      lease: 1_000,
+      detectsLoss: true,
+      sharedMode: true,
+      store,
+      client: (remote, id) => ({ ...writer(remote, id), shared: reader(remote, id) }),
+    },
+    { ...TIMELY, ...options },
+  )
 }
 
 /** The protocol assumes that no candidate is paused. */
@@ -93,12 +96,18 @@ export const leaderElection = (
   const processes = new Map(
     IDS.map((id) => [id, seed("c", leaderElectionCandidate(id, "store", lease, "unbounded", rules))]),
   )
-  return checkLock({
-    lease: 1_000,
-    store: () => hostProcess(record, { name: "store" }),
-    client: (store, name) => {
-      const candidate = hostProcess(processes.get(name)!, { name, send: (_, message) => store.receive(name, message) })
-      return { isHeld: () => candidate.state().phase === "holding" }
+  return checkLock(
+    {
+      lease: 1_000,
+      store: () => hostProcess(record, { name: "store" }),
+      client: (store, name) => {
+        const candidate = hostProcess(processes.get(name)!, {
+          name,
+          send: (_, message) => store.receive(name, message),
+        })
+        return { isHeld: () => candidate.state().phase === "holding" }
+      },
     },
-  }, { without: ["pause"], ...options })
+    { without: ["pause"], ...options },
+  )
 }

@@ -46,16 +46,19 @@ describe("a crash", () => {
   /** The keys that a node finds after a crash, if it has run `work` before. */
   const survivors = async (work: (disk: BufferedDisk) => unknown, options?: NodeKitOptions) => {
     const found = new Set<string>()
-    const { verdict } = await checkConsensus({
-      node({ disk, peers }) {
-        if (disk.get("has started")) found.add(["a", "b", "c"].filter((key) => disk.get(key)).join(""))
-        else {
-          disk.set("has started", true)
-          void work(disk)
-        }
-        return { ping: () => "v1", propose: () => peers[0].ping().catch(() => "v1") }
+    const { verdict } = await checkConsensus(
+      {
+        node({ disk, peers }) {
+          if (disk.get("has started")) found.add(["a", "b", "c"].filter((key) => disk.get(key)).join(""))
+          else {
+            disk.set("has started", true)
+            void work(disk)
+          }
+          return { ping: () => "v1", propose: () => peers[0].ping().catch(() => "v1") }
+        },
       },
-    }, { effort: 0.004, atomicWrites: true, ...options })
+      { effort: 0.004, atomicWrites: true, ...options },
+    )
     expect(verdict).not.toBe("violated")
     return [...found].toSorted()
   }
@@ -89,43 +92,49 @@ it("a crash can lose a write that an earlier crash has left readable, and the re
 
 it("syncs end in order, and a loop of them lets time pass", async () => {
   let syncs = 0
-  const { verdict } = await checkConsensus({
-    node({ disk }) {
-      let ended = 0
-      return {
-        async propose() {
-          const first = ended
-          await Promise.all([0, 1, 2].map((at) => disk.sync().then(() => expect(ended++).toBe(first + at))))
-          for (const start = Date.now(); Date.now() === start; syncs++) await disk.sync()
-          return "v1"
-        },
-      }
+  const { verdict } = await checkConsensus(
+    {
+      node({ disk }) {
+        let ended = 0
+        return {
+          async propose() {
+            const first = ended
+            await Promise.all([0, 1, 2].map((at) => disk.sync().then(() => expect(ended++).toBe(first + at))))
+            for (const start = Date.now(); Date.now() === start; syncs++) await disk.sync()
+            return "v1"
+          },
+        }
+      },
     },
-  }, { effort: 0.002 })
+    { effort: 0.002 },
+  )
   expect([verdict, syncs > 0]).toEqual(["incomplete", true])
 })
 
 it("a participant may commit after a crash has lost an abort, of which it has told no other node", async () => {
   const subject = groupCommit(undefined)
   let commits = 0
-  const { report } = await checkAtomicCommit({
-    ...subject,
-    nodes: 2,
-    state(participant, name) {
-      const state = subject.state(participant, name)
-      if (name === "t1" && state === "committed") commits++
-      return state
+  const { report } = await checkAtomicCommit(
+    {
+      ...subject,
+      nodes: 2,
+      state(participant, name) {
+        const state = subject.state(participant, name)
+        if (name === "t1" && state === "committed") commits++
+        return state
+      },
+      participant(context) {
+        const { disk, id } = context
+        if (id > 0 || disk.get("has started")) return subject.participant(context)
+        disk.set("has started", true)
+        disk.write("log", { t1: "aborted" })
+        const participant = subject.participant(context)
+        // The delay leaves time for a crash before the first sync.
+        return { ...participant, prepare: (name: string) => sleep(50).then(() => participant.prepare(name)) }
+      },
     },
-    participant(context) {
-      const { disk, id } = context
-      if (id > 0 || disk.get("has started")) return subject.participant(context)
-      disk.set("has started", true)
-      disk.write("log", { t1: "aborted" })
-      const participant = subject.participant(context)
-      // The delay leaves time for a crash before the first sync.
-      return { ...participant, prepare: (name: string) => sleep(50).then(() => participant.prepare(name)) }
-    },
-  }, { effort: 0.2, without: ["lost"] })
+    { effort: 0.2, without: ["lost"] },
+  )
   expect(report).toMatch(/^\w+ passed/)
   expect(commits).toBeGreaterThan(0)
 })

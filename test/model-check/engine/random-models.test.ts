@@ -57,13 +57,13 @@ it.each([
   compare()
 }, 7_200_000)
 
-slow("reports the same trace in every run", () => {
+slow("reports the same trace in every run", async () => {
   const traceOf = (model: AnyModel) => {
     const search = new ExplicitSearch(model, { keepGoing: true, maxStates: 500 })
     while (!search.run(60_000));
     return search.report().properties.find(({ trace }) => trace)?.trace ?? { steps: [] }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(soundDescription, (description) => {
       const model = randomModel(description)
       expect(traceOf(model).steps).toEqual(traceOf(model).steps)

@@ -64,8 +64,8 @@ it.each(slowRows([
     makes: largeModelDescription.map((description) => () => largeModel(description)),
     runs: models(1),
   },
-]))("does not depend on slices: $runs random $name", ({ makes, runs }) => {
-  fc.assert(
+]))("does not depend on slices: $runs random $name", async ({ makes, runs }) => {
+  await fc.assert(
     fc.property(makes, options, (make, how) => {
       const { sliced, whole } = outcomes(make(), how)
       expect(sliced).toEqual(whole)

@@ -20,8 +20,8 @@ slow("several processes record into one file, and a killed one leaves its operat
   const path = newFile()
   const script = `
     import { HistoryFile } from ${
-    JSON.stringify(new URL("../../../model-check/experiment/history-file.ts", import.meta.url))
-  }
+      JSON.stringify(new URL("../../../model-check/experiment/history-file.ts", import.meta.url))
+    }
     const [path, name] = process.argv.slice(1)
     const history = new HistoryFile(path)
     for (let value = 0; value < 100; value++) await history.run(name, { _tag: "Write", value }, async () => ({ _tag: "WriteOk" }))
@@ -62,10 +62,10 @@ describe("a torn write", () => {
       const path = newFile()
       writeFileSync(path, `${first}\n${second}\n${third.slice(0, length)}`)
       const { operations, torn } = readHistory(path)
-      expect(operations.map(({ outcome, process }) => [process, outcome._tag])).toEqual([["a", "Unknown"], [
-        "b",
-        "Unknown",
-      ]])
+      expect(operations.map(({ outcome, process }) => [process, outcome._tag])).toEqual([
+        ["a", "Unknown"],
+        ["b", "Unknown"],
+      ])
       expect(torn).toBe(length === 0 ? 0 : 1)
     }
   })

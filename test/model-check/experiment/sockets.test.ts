@@ -5,7 +5,7 @@ import { models, replay } from "../../support/replay.ts"
 
 const HOSTS = { "127.0.0.1": true, "[::1]": true, "[::127.0.0.1]": true, "*": false, "10.127.0.1": false }
 
-it("reads the sockets from the output of lsof, and skips one that is not bound", () => {
+it("reads the sockets from the output of lsof, and skips one that is not bound", async () => {
   const port = fc.integer({ min: 1, max: 65_535 })
   const socket = fc.record({
     isTcp: fc.boolean(),
@@ -13,7 +13,7 @@ it("reads the sockets from the output of lsof, and skips one that is not bound",
     port,
     remotePort: fc.oneof(fc.constant(0), port),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(port, fc.array(socket))), (processes) => {
       const output = processes.flatMap(([pid, sockets]) => [
         `p${pid}\nf3\nPUDP\nn*:*\n`,

@@ -183,12 +183,15 @@ describe("the state tables", () => {
     const [a, b] = new Explorer(logs.model()).sceneAt(["a.append", "a.append"]).tables
     expect(a).toEqual({
       title: "a",
-      fields: [{ name: "term", text: "1", isChanged: false }, {
-        name: "log",
-        text: "[{term: 1}, {term: 1}]",
-        isChanged: true,
-        items: [{ text: "term: 1", isChanged: false }, { text: "term: 1", isChanged: true }],
-      }],
+      fields: [
+        { name: "term", text: "1", isChanged: false },
+        {
+          name: "log",
+          text: "[{term: 1}, {term: 1}]",
+          isChanged: true,
+          items: [{ text: "term: 1", isChanged: false }, { text: "term: 1", isChanged: true }],
+        },
+      ],
     })
     expect(b?.fields.map(({ isChanged, text }) => [text, isChanged])).toEqual([["1", false], ["[]", false]])
   })
@@ -470,7 +473,7 @@ describe("the explorer on random models", () => {
     }
   }
 
-  it("agrees with the search", () => {
+  it("agrees with the search", async () => {
     const random = fc.oneof(
       { weight: 4, arbitrary: soundDescription.map((description) => () => randomModel(description)) },
       { weight: 3, arbitrary: valueModelDescription.map((description) => () => randomValueModel(description)) },
@@ -478,7 +481,7 @@ describe("the explorer on random models", () => {
     )
     // The smallest slice would have to grow tenfold to have every kind of property.
     const wanted = ["always", "reachable", ...slowRows(["deadlockFree", "refines", "step"])]
-    fc.assert(
+    await fc.assert(
       fc.property(random, (modelOf) => agrees(modelOf())),
       reaching(45, sameCount(wanted, 1), () => sameCount(kinds, 1)),
     )

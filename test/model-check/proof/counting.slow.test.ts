@@ -10,8 +10,10 @@ const resultFor = async (text: string): Promise<ProofResult> => resultOf((await 
 const checked = async (text: string) => Effect.runPromise(check((await proofsOf(text))[0].model(1)))
 
 /** A mailer that answers each of the guests' requests with an invitation. The statement is on line 2. */
-const mailer = (statement: string, { guard = "false", kind = "always", options = "" } = {}): string =>
-  `const holds = (guests) => (s, t) => ${statement}
+const mailer = (
+  statement: string,
+  { guard = "false", kind = "always", options = "" } = {},
+): string => `const holds = (guests) => (s, t) => ${statement}
 const messages = Schema.TaggedUnion({ Request: {}, Invite: { table: Schema.Int } })
 const { next, process, send } = machine({ durable: { done: Schema.Boolean }, messages }), initial = { done: false }
 const start = (s) => next(s, send("mailer", { _tag: "Request" }))

@@ -112,9 +112,11 @@ it("lists each open obligation once, and names its failure", async () => {
     if (s.n === 5_000 || s.n === 6_000) throw new Error("overflow")
     return next({ n: s.n + 1 })
   })`
-  const result = await plainResultOf(await proofOf({ ...counter, inputs, claim: "s.n >= 0" }), { effort: 0.001 }, {
-    ask: (_, read) => read("unknown", { core: () => [], values: () => [] }),
-  })
+  const result = await plainResultOf(
+    await proofOf({ ...counter, inputs, claim: "s.n >= 0" }),
+    { effort: 0.001 },
+    { ask: (_, read) => read("unknown", { core: () => [], values: () => [] }) },
+  )
   const lines = proofText(result).split("\n")
   expect(lines.filter((line) => line.includes(`the absence of a failure in "a input up"`))).toHaveLength(1)
   expect(lines.join()).toContain("overflow")

@@ -55,7 +55,9 @@ describe("prove reports on the object that it is given, or fails", () => {
   const cases = fc.tuple(fc.integer({ min: 100, max: 999 }), fc.integer({ min: 1_000, max: 2_000 }), fc.boolean())
 
   it.each(CASES)("%s", async (name, choose, expected) => {
-    for (const [bound, limit, isFirst] of fc.sample(cases, { seed: replay.seed + name.length, numRuns: models(2) })) {
+    for (
+      const [bound, limit, isFirst] of await fc.sample(cases, { seed: replay.seed + name.length, numRuns: models(2) })
+    ) {
       const given = choose(await factory(bound, limit, isFirst), limit)
       const outcome = Effect.match(prove(given), {
         onFailure: ({ message }) => message,

@@ -80,8 +80,12 @@ const hasNamedTimers = (code: string): boolean => code.includes("`wake:")
  * of the text; `claim` is about the state `s` of the node `self`, and the view `v`. The fields `r`, `g` and `es` and the
  * message `N` have values only if one of the two mentions them, since they make a proof slower.
  */
-export const nodeProof = (name: string, handler: string, claim = "s.n !== 77", options = ""): string =>
-  `const on${name} = ({ all, broadcast, cancelTimer, k, messages, next, self, send, setTimer }) => (s, m, { from, isDue }) => ${handler}
+export const nodeProof = (
+  name: string,
+  handler: string,
+  claim = "s.n !== 77",
+  options = "",
+): string => `const on${name} = ({ all, broadcast, cancelTimer, k, messages, next, self, send, setTimer }) => (s, m, { from, isDue }) => ${handler}
 export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any) => {
   const all = any.names("p"), k = any.integer("k", 1)
   const Counts = Schema.Record(Schema.String, Schema.Int), Names = Schema.Array(Schema.String)
@@ -89,12 +93,12 @@ export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any)
   const made = machine({
     durable: {
       ${
-    handler.includes("opt") ? "opt: Schema.optionalKey(Schema.Int), " : ""
-  }n: Schema.Int, b: Schema.Boolean, e: Schema.Literals(["x", "y", "z"]),
+        handler.includes("opt") ? "opt: Schema.optionalKey(Schema.Int), " : ""
+      }n: Schema.Int, b: Schema.Boolean, e: Schema.Literals(["x", "y", "z"]),
       o: Schema.NullOr(Schema.String), xs: Names,
       ${
-    handler.includes("json") ? "json: Schema.optionalKey(Schema.Json), " : ""
-  }r: Counts, g: Schema.Record(Schema.Int, Names), es: Schema.Array(Schema.Struct({ a: Schema.Int, w: Schema.String })),
+        handler.includes("json") ? "json: Schema.optionalKey(Schema.Json), " : ""
+      }r: Counts, g: Schema.Record(Schema.Int, Names), es: Schema.Array(Schema.Struct({ a: Schema.Int, w: Schema.String })),
     },
     messages,
     timers: ["t", ...${hasNamedTimers(handler)} ? all.map((name) => \`wake:\${name}\`) : []],

@@ -92,8 +92,8 @@ const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
       target === "everybody" || name === target ||
       (!SINGLE.includes(target) && !SINGLE.includes(name) && (target === "a") === Object.hasOwn(receive, "Accept"))
     export const proofs = bugs.filter(([, , { violates: property }]) => ${
-    JSON.stringify(claimsOf(proof))
-  }.includes(property))
+      JSON.stringify(claimsOf(proof))
+    }.includes(property))
       .map(([name, , { bug, quorums, target = "a" }]) => ({ name, target, change: bug, quorums }))
       .filter(({ change, quorums }) => change !== undefined && quorums === undefined)
       .map(({ change, name, target }) => {
@@ -337,7 +337,9 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
     )
     // The seed chooses a sample of the mutants. Each is tried at most once, and a wrong verdict does not end the run.
     const untried =
-      fc.sample(fc.shuffledSubarray(mutants, { minLength: mutants.length }), { seed: replay.seed, numRuns: 1 })[0]
+      (await fc.sample(fc.shuffledSubarray(mutants, { minLength: mutants.length }), { seed: replay.seed, numRuns: 1 }))[
+        0
+      ]
     const verdicts: Array<readonly [mutant: string, verdict: string]> = []
     const triesNext = fc.asyncProperty(fc.constant(undefined), async () => {
       const next = untried.pop()

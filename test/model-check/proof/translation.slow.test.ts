@@ -28,7 +28,7 @@ const compare = async (
   const translation = await translationOf(translated)
   const hasCollections = translation.transitions.some(({ handler }) => handler === "p receives N")
   const states = fc.noBias(fc.constantFrom(2, 3, 3, 4, 5)).chain((size) => snapshots(size, hasCollections))
-  return fc.sample(states, { seed, numRuns }).flatMap((random, index) => {
+  return (await fc.sample(states, { seed, numRuns })).flatMap((random, index) => {
     const instance = instantiate(real.define, { p: Object.keys(random.state).length, k: 1 + index % 3 })
     const agreement = new Agreement(translation, instance)
     const { from, message, to } = random.messages[Number(index % 8 === 7)]
@@ -52,7 +52,7 @@ describe("the documented subset", () => {
   it.each(Object.entries(SUBSET))(
     "%s: each example is translated, and agrees with plain evaluation",
     async (_, row) => {
-      const [pick] = fc.sample(choices, { seed: replay.seed, numRuns: 1 })
+      const [pick] = await fc.sample(choices, { seed: replay.seed, numRuns: 1 })
       const handlers = handlersOf(row).map((template) => expand(template, 0, pick))
       const proofs = await proofsOf(handlers.map((handler, index) => nodeProof(`r${index}`, handler)).join(""))
       for (const proof of proofs) {
@@ -70,7 +70,7 @@ describe("the translation agrees with plain evaluation", () => {
   /** Compares random instances of a template. Returns the number of steps, and of the conditions that got names. */
   const comparing = async (template: string, repeats: boolean, options = "") => {
     const seen = { steps: 0, abbreviations: 0 }
-    for (const pick of fc.sample(choices, { seed: replay.seed, numRuns: models(3) })) {
+    for (const pick of await fc.sample(choices, { seed: replay.seed, numRuns: models(3) })) {
       const handler = expand(template, 0, pick)
       const [proof] = await proofsOf(nodeProof("a", handler, "s.b", options))
       const values = await compare(proof, proof, replay.seed, 16, repeats).catch((cause: unknown) => {
@@ -135,7 +135,7 @@ describe("the translation agrees with plain evaluation", () => {
   ])("for a merged function %s", async (_, body, isMerged) => {
     const focus = "focus: { fields: ['b', 'n', 'a', 'w', 'es'], messages: ['M', 'N'], merged: [f] }"
     const handler = "next({ ...s, n: f(s, m, from, all, k, m.a) ?? 9, b: s.es.length > k })"
-    for (const pick of fc.sample(choices, { seed: replay.seed, numRuns: models(3) })) {
+    for (const pick of await fc.sample(choices, { seed: replay.seed, numRuns: models(3) })) {
       const f = expand(`const f = (s, m, from, all, k, X) => ${body}\n`, 0, pick)
       const [proof] = await proofsOf(f + nodeProof("a", handler, "s.b", focus))
       expect(await compare(proof, proof, replay.seed, 24)).not.toEqual([])
@@ -156,7 +156,7 @@ describe("the translation agrees with plain evaluation", () => {
       const [, path] = new Agreement(translation, instance).checkStep(before, step, advance(instance, before, step))
       expect(path.isIgnored).toBe(false)
     })
-    fc.assert(agrees, { ...replay, numRuns: models(60) })
+    await fc.assert(agrees, { ...replay, numRuns: models(60) })
   })
 
   it("for findIndex with a focus, on a list that is filtered", async () => {

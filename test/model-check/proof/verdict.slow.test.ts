@@ -145,8 +145,9 @@ describe("a counterexample to induction", () => {
 })
 
 describe("the faults of a proof", () => {
-  const pinged = (again: string) =>
-    `initial: { n: 0 }, start: (s) => next(s, send("a", { _tag: "Ping" })), receive: { Ping: (s) => next({ n: s.n + 1 }) },
+  const pinged = (
+    again: string,
+  ) => `initial: { n: 0 }, start: (s) => next(s, send("a", { _tag: "Ping" })), receive: { Ping: (s) => next({ n: s.n + 1 }) },
     restart: (s) => next(s, ${again} ? send("a", { _tag: "Ping" }) : [])`
   const once = "s.n === 0 || (s.n === 1 && v.sent('Ping').length === 0)"
   const flag = (kind: string, more?: string) =>

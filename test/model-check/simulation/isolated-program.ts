@@ -70,16 +70,20 @@ export const isolatedScenario =
       return shared.push(`${who}@${performance.now()}`)
     }
     const backend = world.remote("backend", async (who: string) => swap(who))
-    const db = world.remote("db", {
-      swap: async (who: string, _signal?: AbortSignal) => swap(who),
-      wait: () => new Promise<number>((resolve) => waiters.push(resolve)),
-      yields: async (who: string) => swap(who) + await immediate().then(() => swap(who)),
-      sleeps: (who: string, signal?: AbortSignal) => sleep(1, who, { signal }).then(swap),
-      forwards: (who: string) => backend(who),
-      set mark(who: string) {
-        shared.push(who)
+    const db = world.remote(
+      "db",
+      {
+        swap: async (who: string, _signal?: AbortSignal) => swap(who),
+        wait: () => new Promise<number>((resolve) => waiters.push(resolve)),
+        yields: async (who: string) => swap(who) + await immediate().then(() => swap(who)),
+        sleeps: (who: string, signal?: AbortSignal) => sleep(1, who, { signal }).then(swap),
+        forwards: (who: string) => backend(who),
+        set mark(who: string) {
+          shared.push(who)
+        },
       },
-    }, { ordered })
+      { ordered },
+    )
     /** What each request has observed. A stateful handler also counts the steps of all its requests. */
     const requests = new Map<string, Array<unknown>>()
     let memory = 0

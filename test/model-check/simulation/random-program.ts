@@ -76,12 +76,16 @@ export const scenarioOf = ({ ordered, processes, restart }: Program, outcomes: S
       while (registers[index] > 0 && takers.length > 0) takers.shift()!(registers[index]--)
       return registers[index]
     }
-    return world.remote(`r${index}`, {
-      get: async () => registers[index],
-      add: async () => (registers[index]++, changed()),
-      set: async (value: number) => (registers[index] = value, changed()),
-      take: () => new Promise<number>((resolve) => (takers.push(resolve), changed())),
-    }, { ordered })
+    return world.remote(
+      `r${index}`,
+      {
+        get: async () => registers[index],
+        add: async () => (registers[index]++, changed()),
+        set: async (value: number) => (registers[index] = value, changed()),
+        take: () => new Promise<number>((resolve) => (takers.push(resolve), changed())),
+      },
+      { ordered },
+    )
   })
   const logs = processes.map((): Array<unknown> => [])
   processes.forEach((instructions, index) =>

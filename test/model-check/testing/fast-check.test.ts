@@ -67,17 +67,17 @@ describe("behaviours", () => {
     expect([again.numRuns, String(again.counterexample)]).toEqual([1, String(first.counterexample)])
   })
 
-  it("count how often each reachable property is reached", () => {
+  it("count how often each reachable property is reached", async () => {
     const arbitrary = behaviours(counter, { depth: 10 })
-    const negative = fc.sample(arbitrary, { numRuns: 40, seed: 1 })
+    const negative = (await fc.sample(arbitrary, { numRuns: 40, seed: 1 }))
       .filter(({ steps }) => steps.some(({ state }) => state.n < 0)).length
     expect(negative).toBeGreaterThan(0)
     expect(arbitrary.reachedBy).toEqual({ negative, far: 0 })
   })
 
-  it("are behaviours of random systems, within the depth, and independent of earlier ones", () => {
+  it("are behaviours of random systems, within the depth, and independent of earlier ones", async () => {
     let steps = 0
-    fc.assert(
+    await fc.assert(
       fc.property(systemDescription, fc.nat(), (description, seed) => {
         const random = { ...randomSystem(description), properties: {} }
         const used = behaviours(random, { depth: 15 })

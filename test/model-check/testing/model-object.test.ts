@@ -9,7 +9,7 @@ import { randomHistory, type Subject, subjects } from "../oracle/histories/rando
 const cell = variables({ value: [0, 1, 2] })
 
 describe("a model as a sequential specification", () => {
-  it("gives the same verdicts as the equivalent built-in object", () => {
+  it("gives the same verdicts as the equivalent built-in object", async () => {
     const { action, model } = cell
     const register = objectOf(model({
       name: "register",
@@ -18,7 +18,7 @@ describe("a model as a sequential specification", () => {
     }))
     const subject = subjects.find(({ name }) => name === "register") as Subject
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(randomHistory(subject), (history) => {
         const { verdict } = judge(subject.object, history)
         seen[verdict]++

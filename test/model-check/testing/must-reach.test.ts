@@ -46,20 +46,20 @@ describe("an arbitrary", () => {
   it.each([
     ["behaviours", (options: object) => behaviours(model, options)],
     ["commands", (options: object) => commands(model, idle, options)],
-  ])("of %s counts only the steps that were taken", (_, arbitraryOf) => {
+  ])("of %s counts only the steps that were taken", async (_, arbitraryOf) => {
     const runs = arbitraryOf({ depth: 1, mustReach: ["deliver"] })
     expect(runs.unseen.milestones).toEqual(expect.arrayContaining(FIRST))
-    fc.sample<unknown>(runs, 1)
+    await fc.sample<unknown>(runs, 1)
     expect(runs.unseen.milestones.filter((name) => FIRST.includes(name))).toHaveLength(2)
     expect(runs.unseen.actions).toContain("p1.vote")
     expect(() => arbitraryOf({ depth: 1, mustReach: ["p1.vote"] })).toThrow(NotAsExpected)
   })
 
-  it("of a role's steps has the goals of that role", () => {
+  it("of a role's steps has the goals of that role", async () => {
     const runs = stepsOf(commit({ crashRecovery: { total: 1, of: ["p1"] } }), "coordinator", { depth: 12 })
     expect(runs.unseen.milestones).toContain("Commit is sent")
     expect(runs.unseen.milestones).not.toContain("p1 receives Prepare")
-    fc.sample(runs, { seed: 1, numRuns: 30 })
+    await fc.sample(runs, { seed: 1, numRuns: 30 })
     expect(runs.unseen.actions).toEqual(["restart"])
     expect(runs.unseen.milestones).not.toContain("Commit is sent")
   })

@@ -38,17 +38,17 @@ describe("stepsOf", () => {
     },
   )
 
-  slow("makes focused runs that depend only on the seed, and counts only those", () => {
+  slow("makes focused runs that depend only on the seed, and counts only those", async () => {
     const runsOf = (options: object) => stepsOf(commit, "p1", { depth: 20, scheduler: "focused", ...options })
     const runs = runsOf({ mustReach: ["Commit is sent"] })
     expect(runs.unseen).toEqual(runsOf({}).unseen)
-    const sample = fc.sample(runs, { seed: 1, numRuns: 30 })
+    const sample = await fc.sample(runs, { seed: 1, numRuns: 30 })
     expect(runs.unseen.actions).toEqual(["restart"])
     expect(runs.unseen.milestones).not.toContain("Commit is sent")
-    expect(fc.sample(runsOf({}), { seed: 1, numRuns: 30 })).toEqual(sample)
+    expect(await fc.sample(runsOf({}), { seed: 1, numRuns: 30 })).toEqual(sample)
   })
 
-  it.each(["swarm", "focused"] as const)("%s tells a process that its connection has closed", (scheduler) => {
+  it.each(["swarm", "focused"] as const)("%s tells a process that its connection has closed", async (scheduler) => {
     const { next, process, send } = machine({ messages: Schema.TaggedUnion({ Hello: {} }) })
     const greet = () => next({}, send("p", { _tag: "Hello" }))
     const processes = [
@@ -56,7 +56,8 @@ describe("stepsOf", () => {
       named("q", process({ initial: {}, start: greet, receive: { Hello: () => ignore }, closed: greet })),
     ]
     const reconnecting = system({ name: "reconnecting", processes, network: connections({ disconnects: 1 }) })
-    const steps = fc.sample(stepsOf(reconnecting, "q", { depth: 9, scheduler }), { seed: 1, numRuns: 10 }).flat()
+    const steps = (await fc.sample(stepsOf(reconnecting, "q", { depth: 9, scheduler }), { seed: 1, numRuns: 10 }))
+      .flat()
     expect(steps.map(({ event }) => event)).toContainEqual({ _tag: "Closed", from: "p" })
   })
 
@@ -75,7 +76,7 @@ describe("stepsOf", () => {
       [{}, "focused"],
       [{ horizon: 9 }, "focused"],
     ] as const,
-  )("fires a timer at its due time, with the clock %o and the scheduler %s", (clock, scheduler) => {
+  )("fires a timer at its due time, with the clock %o and the scheduler %s", async (clock, scheduler) => {
     const { next, process, setTimer } = machine({ messages: Schema.Never, timers: ["beat"] })
     const beat = () => next({}, setTimer("beat", 2))
     const processes = [named("p", process({ initial: {}, start: beat, timers: { beat } }))]
@@ -84,7 +85,7 @@ describe("stepsOf", () => {
       depth: 9,
       scheduler,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(runs, (steps) => {
         seen.twice += Number(steps.length > 2)
         expect(steps.map(({ now, timers }) => [now, timers.beat])).toEqual(steps.map((_, at) => [2 * at, 2 * at + 2]))
@@ -119,7 +120,7 @@ describe("stepsOf", () => {
       { clock: { rate: { min: 2, max: 3 } }, network: unordered() },
       { clock: { rate: { min: 2, max: 3 }, horizon: 9_000 }, network: unordered() },
     ]),
-  ])("skips to the end of a long lease, with the clock $clock", ({ clock, network }) => {
+  ])("skips to the end of a long lease, with the clock $clock", async ({ clock, network }) => {
     const lease = { term: 2_000, lease: 5_000 }
     const lock = pessimisticLock({ clients: 1, lease, requests: 1, extensions: 0, network, clock })
     const seen = { expired: 0 }
@@ -130,30 +131,32 @@ describe("stepsOf", () => {
       // A fast clock can pass the due time by less than its rate.
       expect(steps[at].now - steps[at - 1].timers.expire!).toBeOneOf("rate" in clock ? [0, 1, 2] : [0])
     })
-    fc.assert(isOnTime, reaching(5, { expired: 1 }, () => seen))
+    await fc.assert(isOnTime, reaching(5, { expired: 1 }, () => seen))
   })
 
-  it("keeps the runs of a released seed, if no timer is far away", () => {
+  it("keeps the runs of a released seed, if no timer is far away", async () => {
     const lease = { term: 3, lease: 7 }
     const lock = pessimisticLock({ clients: 1, lease, requests: 2, extensions: 0, network: unordered(), clock: {} })
-    const runs = fc.sample(stepsOf(lock, "server", { depth: 30 }), { seed: 2, numRuns: 3 })
+    const runs = await fc.sample(stepsOf(lock, "server", { depth: 30 }), { seed: 2, numRuns: 3 })
     expect(runs.map((steps) => steps.map(({ now }) => now).join())).toEqual(["0,3,3,3,6", "0,0,1,2,4", "0,0,0,0,7,7"])
   })
 
-  slow("often lets a timer overtake the last of the messages that would cancel it", () => {
+  slow("often lets a timer overtake the last of the messages that would cancel it", async () => {
     const network = unordered({ loss: "unbounded", duplication: "unbounded" })
     const lossy = twoPhaseCommit({ participants: 3, maxDecisionRequests: 2, network })
-    const late = fc.sample(stepsOf(lossy, "coordinator"), { seed: replay.seed, numRuns: 1_600 }).filter((steps) => {
-      const votes = steps.flatMap(({ event }) =>
-        event._tag === "Message" && event.message._tag === "Yes" ? [event.from] : []
-      )
-      return new Set(votes).size === 3 && !steps.at(-1)!.state.committed
-    })
+    const late = (await fc.sample(stepsOf(lossy, "coordinator"), { seed: replay.seed, numRuns: 1_600 })).filter(
+      (steps) => {
+        const votes = steps.flatMap(({ event }) =>
+          event._tag === "Message" && event.message._tag === "Yes" ? [event.from] : []
+        )
+        return new Set(votes).size === 3 && !steps.at(-1)!.state.committed
+      },
+    )
     // The mean is about 105, and the standard deviation 10.
     expect(late.length).toBeGreaterThan(60)
   })
 
-  slow("shows a Paxos proposer two different votes for one ballot, the older one first", () => {
+  slow("shows a Paxos proposer two different votes for one ballot, the older one first", async () => {
     const duel = singleDecreePaxos({
       proposals: [{ value: "x", rounds: 2 }, { value: "y", rounds: 2 }],
       quorums: majority(names("a", 3)),
@@ -170,21 +173,21 @@ describe("stepsOf", () => {
         if (first !== undefined && first.value !== accept.value) seen.overruled++
       }
     })
-    fc.assert(property, { seed: replay.seed, numRuns: 600 })
+    await fc.assert(property, { seed: replay.seed, numRuns: 600 })
     expect(seen.overruled).toBeGreaterThan(3)
   })
 
-  it("types the state by role, and gives each run its own copy", () => {
+  it("types the state by role, and gives each run its own copy", async () => {
     const runs = stepsOf(paxos, "p1", { depth: 1 })
-    const [[{ state }]] = fc.sample(runs, 1)
+    const [[{ state }]] = await fc.sample(runs, 1)
     expectTypeOf(state).toHaveProperty("highest")
     Object.assign(state, { highest: 99 })
-    expect(fc.sample(runs, 1)[0][0].state).not.toEqual(state)
+    expect((await fc.sample(runs, 1))[0][0].state).not.toEqual(state)
   })
 
-  it("types the inputs by role, and still compiles code that treats them as unknown", () => {
+  it("types the inputs by role, and still compiles code that treats them as unknown", async () => {
     const describeInput = ({ event }: RoleStep): string => event._tag === "Input" ? event.input : ""
-    for (const step of fc.sample(stepsOf(commit, "p1", { depth: 1 }), 1)[0]) {
+    for (const step of (await fc.sample(stepsOf(commit, "p1", { depth: 1 }), 1))[0]) {
       const { event } = step
       describeInput(step)
       if (event._tag !== "Input") continue
@@ -193,7 +196,7 @@ describe("stepsOf", () => {
       if (event.input === "vote") expectTypeOf(event.args.yes).toEqualTypeOf<boolean>()
       else expectTypeOf(event.input).toBeString()
     }
-    for (const { event } of fc.sample(stepsOf(commit, "coordinator", { depth: 1 }), 1)[0]) {
+    for (const { event } of (await fc.sample(stepsOf(commit, "coordinator", { depth: 1 }), 1))[0]) {
       if (event._tag === "Input") expectTypeOf(event.input).toEqualTypeOf<string>()
     }
   })
@@ -287,10 +290,13 @@ describe("assertConforms on a system", () => {
 it("react takes and returns the messages of its process", () => {
   const store = optimisticStore("version")
   const { state } = store.start
-  const reaction = react("store", store, state, {
-    _tag: "Message",
-    message: { _tag: "CompareAndSet", attempt: 3, read: state, value: 1 },
-  }, { now: 0, from: "c1" })
+  const reaction = react(
+    "store",
+    store,
+    state,
+    { _tag: "Message", message: { _tag: "CompareAndSet", attempt: 3, read: state, value: 1 } },
+    { now: 0, from: "c1" },
+  )
   const [sent] = reaction._tag === "Next" ? reaction.commands : []
   expect(sent._tag === "Send" && sent.message._tag === "Written" && sent.message.attempt).toBe(3)
 })

@@ -65,9 +65,9 @@ describe("a trace that was written as JSON", () => {
     expect(json([2, 10, 1])).toBe(json([1, 2, 10]))
   })
 
-  slow("replays without a difference on random models", () => {
+  slow("replays without a difference on random models", async () => {
     let steps = 0
-    fc.assert(
+    await fc.assert(
       fc.property(valueModelDescription, fc.array(fc.nat(), { maxLength: 8 }), (description, choices) => {
         // Omit deadlock properties: a walk detects a deadlock only when it tries another step.
         const random = randomValueModel(description)
@@ -99,11 +99,11 @@ describe("replaying a stored counterexample", () => {
       name: "lock",
       initial: { holder, working: new Set() },
       actions: {
-        take: action({ who: ["a", "b"] }, (s, { who }) =>
-          s.holder === "nobody" && { holder: who, working: new Set([...s.working, who]) }),
-        lose: action((s) =>
-          s.holder !== "nobody" && { holder: "nobody" }
+        take: action(
+          { who: ["a", "b"] },
+          (s, { who }) => s.holder === "nobody" && { holder: who, working: new Set([...s.working, who]) },
         ),
+        lose: action((s) => s.holder !== "nobody" && { holder: "nobody" }),
         ...change,
       },
       properties: { exclusive: always((s) => s.working.size < 2), ends: deadlockFree() },

@@ -93,7 +93,7 @@ const differenceOf = ({ definition }: System, { name, process }: Processes[numbe
   return difference
 }
 
-it.each(PROTOCOLS)("each role of $name passes against itself, through JSON", (suite) => {
+it.each(PROTOCOLS)("each role of $name passes against itself, through JSON", async (suite) => {
   const faulty = suite.configurations.find(({ name }) => name === PLANS[suite.name].configuration)!
   const references = [...all ? systemsOf(faulty).slice(-1) : [], ...bugsOf(suite).map((row) => pairOf(suite, row)[0])]
   const tested = new Set<string>()
@@ -108,7 +108,7 @@ it.each(PROTOCOLS)("each role of $name passes against itself, through JSON", (su
         expect(isDeepStrictEqual(vector, steps)).toBe(true)
         expect(differenceOf(reference, role, vector)).toBeUndefined()
       })
-      fc.assert(property, { numRuns: models(8), ...replay })
+      await fc.assert(property, { numRuns: models(8), ...replay })
     }
   }
 })

@@ -3,8 +3,8 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { loadBalancing } from "../../../spec/balance/index.ts"
-import { backends, type Balancer, balancer, InvalidBackends, outcomes } from "../../../src/balance/index.ts"
 import * as balance from "../../../src/balance/index.ts"
+import { backends, type Balancer, balancer, InvalidBackends, outcomes } from "../../../src/balance/index.ts"
 
 /** All built-in balancers, with their names. */
 const all = Object.values(balance).filter((value): value is Balancer<any, any> =>
@@ -100,11 +100,11 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
     expect(chances(state, { key: "k", candidates: backends({ b: 0 }) })).toEqual([])
   })
 
-  it("selects a candidate with a positive weight, for every random choice", () => {
+  it("selects a candidate with a positive weight, for every random choice", async () => {
     const events = fc.array(
       fc.record({ weights: fc.array(fc.nat(3), { minLength: 5, maxLength: 5 }), dice: fc.nat(), key: fc.string() }),
     )
-    fc.assert(fc.property(events, (asked) => {
+    await fc.assert(fc.property(events, (asked) => {
       const names = ["a", "b", "c", "d", "e"]
       let state = start(backends(Object.fromEntries(names.map((name) => [name, 1]))))
       for (const { dice, key, weights } of asked) {

@@ -82,8 +82,8 @@ describe("jump hash", () => {
     expect([7845199419348816811n, 11536419013611688875n].map((key) => jumpHash(key, 2))).toEqual([0, 1])
   })
 
-  it("moves keys only to the new bucket", () => {
-    fc.assert(
+  it("moves keys only to the new bucket", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), fc.integer({ min: 1, max: 500 }), (key, buckets) => {
         expect([jumpHash(key, buckets), buckets]).toContain(jumpHash(key, buckets + 1))
       }),
@@ -174,8 +174,8 @@ describe("Maglev", () => {
     },
   )
 
-  it("assigns slot counts that differ by at most 1", () => {
-    fc.assert(fc.property(fc.integer({ min: 1, max: 31 }), (count) => {
+  it("assigns slot counts that differ by at most 1", async () => {
+    await fc.assert(fc.property(fc.integer({ min: 1, max: 31 }), (count) => {
       const counts = [...Map.groupBy(maglevTable(names("b", count), 31), (name) => name).values()]
         .map((places) => places.length)
       expect(counts.length).toBe(count)
@@ -201,13 +201,13 @@ describe("Maglev", () => {
     expect(table(17, [1, 6, 1], [9, 14, 2])).toBe("10010110111110101")
   })
 
-  it("assigns slots by weight: in each round, every backend below its share claims one", () => {
+  it("assigns slots by weight: in each round, every backend below its share claims one", async () => {
     const size = 13
     const preference = fc.record(
       { offset: fc.nat(size - 1), skip: fc.integer({ min: 1, max: size - 1 }), weight: fc.integer({ min: 1, max: 7 }) },
       { requiredKeys: ["offset", "skip"] },
     )
-    fc.assert(fc.property(fc.array(preference, { minLength: 1, maxLength: 5 }), (preferences) => {
+    await fc.assert(fc.property(fc.array(preference, { minLength: 1, maxLength: 5 }), (preferences) => {
       const all = preferences.map((one, index) => ({ weight: 1, ...one, name: `b${index}`, due: 0 }))
       const greatest = Math.max(...all.map(({ weight }) => weight))
       const table = Array<string>(size).fill("")

@@ -183,8 +183,8 @@ describe("slow start", () => {
     expect(warmed({ name: "a", weight: 0 }, 4).weight).toBe(0)
   })
 
-  it("gives a new backend a share of the requests in proportion to its age", () => {
-    fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), fc.nat(6), (window, age) => {
+  it("gives a new backend a share of the requests in proportion to its age", async () => {
+    await fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), fc.nat(6), (window, age) => {
       const warmed = slowStart({ window, minimum: 1 })
       const old = { name: "old", weight: 1 }
       const candidates = [warmed(old, window), warmed({ name: "new", weight: 1 }, age)]

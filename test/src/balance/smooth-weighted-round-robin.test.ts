@@ -32,8 +32,8 @@ describe("smooth weighted round robin", () => {
     expect(turns(5, { a: 3, b: 3 }).chosen.join(" ")).toBe("a b a b a")
   })
 
-  it("gives each backend its exact share in every window as long as the total weight", () => {
-    fc.assert(fc.property(someWeights, (weights) => {
+  it("gives each backend its exact share in every window as long as the total weight", async () => {
+    await fc.assert(fc.property(someWeights, (weights) => {
       const total = Object.values(weights).reduce((sum, weight) => sum + weight, 0)
       const { chosen } = turns(3 * total, weights)
       for (let from = 0; from <= 2 * total; from++) {
@@ -44,8 +44,8 @@ describe("smooth weighted round robin", () => {
     }))
   })
 
-  it("keeps each backend's total less than 1 request above its share, and at most H(n) − 1 below", () => {
-    fc.assert(fc.property(someWeights, (weights) => {
+  it("keeps each backend's total less than 1 request above its share, and at most H(n) − 1 below", async () => {
+    await fc.assert(fc.property(someWeights, (weights) => {
       const taking = Object.values(weights).filter((weight) => weight > 0)
       const total = taking.reduce((sum, weight) => sum + weight, 0)
       const harmonic = taking.reduce((sum, _, index) => sum + 1 / (index + 1), 0)

@@ -23,11 +23,11 @@ const seen = (run: HandDriven) => ({
 })
 
 describe("the two-phase commit of the tutorials", () => {
-  it.each<[Answer, Answer, string]>([["Yes", "Yes", "committed"], ["Yes", "No", "aborted"], [
-    "Exception",
-    "No",
-    "aborted",
-  ]])(
+  it.each<[Answer, Answer, string]>([
+    ["Yes", "Yes", "committed"],
+    ["Yes", "No", "aborted"],
+    ["Exception", "No", "aborted"],
+  ])(
     "with all fixes, the responses %s and %s give the outcome %s",
     (one, other, outcome) => {
       const run = start()

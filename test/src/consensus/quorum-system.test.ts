@@ -36,8 +36,8 @@ const quorums = (of: ReadonlyArray<string>) =>
   fc.array(fc.subarray([...of], { minLength: 1 }), { minLength: 1, maxLength: 4 })
 
 describe("quorum systems", () => {
-  it("of the usual kinds intersect", () => {
-    fc.assert(fc.property(members, (acceptors) => {
+  it("of the usual kinds intersect", async () => {
+    await fc.assert(fc.property(members, (acceptors) => {
       expect(intersects(majority(acceptors))).toBe(true)
       expect(intersects(unanimous(acceptors))).toBe(true)
     }))
@@ -47,8 +47,8 @@ describe("quorum systems", () => {
     expect(intersects(majority(["a1", "a2", "a2"]))).toBe(true)
   })
 
-  it("in a grid intersect, and are as small as a row and a column", () => {
-    fc.assert(fc.property(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 4 }), (height, width) => {
+  it("in a grid intersect, and are as small as a row and a column", async () => {
+    await fc.assert(fc.property(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 4 }), (height, width) => {
       const acceptors = names("a", height * width)
       const system = grid(range(0, height - 1).map((row) => acceptors.slice(row * width, (row + 1) * width)))
       expect(intersects(system)).toBe(true)
@@ -57,17 +57,17 @@ describe("quorum systems", () => {
     }))
   })
 
-  it("with flexible sizes are rejected exactly if the sizes sum to at most n", () => {
-    fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
+  it("with flexible sizes are rejected exactly if the sizes sum to at most n", async () => {
+    await fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
       const sizes = { phase1: 1 + one % acceptors.length, phase2: 1 + other % acceptors.length }
       const canBeDisjoint = sizes.phase1 + sizes.phase2 <= acceptors.length
       expect(isRejected(() => flexible(acceptors, sizes))).toBe(canBeDisjoint)
     }))
   })
 
-  it("with explicit quorums are rejected exactly if a phase 1 quorum misses a phase 2 quorum", () => {
+  it("with explicit quorums are rejected exactly if a phase 1 quorum misses a phase 2 quorum", async () => {
     const given = members.chain((acceptors) => fc.tuple(fc.constant(acceptors), quorums(acceptors), quorums(acceptors)))
-    fc.assert(fc.property(given, ([acceptors, phase1, phase2]) => {
+    await fc.assert(fc.property(given, ([acceptors, phase1, phase2]) => {
       const system = { members: acceptors, phase1, phase2 }
       expect(isRejected(() => quorumSystem(system))).toBe(!intersects(system))
       expect(quorumSystem({ ...system, mayBeDisjoint: true })).toEqual(system)
@@ -93,16 +93,18 @@ describe("quorum systems", () => {
     expect(() => flexible(["a1"], { phase1: -1, phase2: 1 })).toThrow(QuorumsDoNotIntersect)
   })
 
-  it("accept any superset of a quorum", () => {
-    fc.assert(fc.property(members.chain((all) => fc.tuple(fc.constant(all), fc.subarray([...all]))), ([all, some]) => {
-      expect(hasQuorum(majority(all).phase2, some)).toBe(2 * some.length > all.length)
-      expect(hasQuorum(unanimous(all).phase2, some)).toBe(some.length === all.length)
-    }))
+  it("accept any superset of a quorum", async () => {
+    await fc.assert(
+      fc.property(members.chain((all) => fc.tuple(fc.constant(all), fc.subarray([...all]))), ([all, some]) => {
+        expect(hasQuorum(majority(all).phase2, some)).toBe(2 * some.length > all.length)
+        expect(hasQuorum(unanimous(all).phase2, some)).toBe(some.length === all.length)
+      }),
+    )
   })
 
-  slow("tolerate the documented numbers of failures", () => {
+  slow("tolerate the documented numbers of failures", async () => {
     const same = (count: number) => ({ any: count, some: count })
-    fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
+    await fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
       const n = acceptors.length
       const half = Math.ceil(n / 2) - 1
       expect(resilience(majority(acceptors))).toEqual({ stays: same(half), changes: same(half) })
@@ -112,7 +114,7 @@ describe("quorum systems", () => {
       expect(resilience(flexible(acceptors, { phase1: p, phase2: q })))
         .toEqual({ stays: same(n - q), changes: same(n - Math.max(p, q)) })
     }))
-    fc.assert(fc.property(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 3 }), (r, c) => {
+    await fc.assert(fc.property(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 3 }), (r, c) => {
       const acceptors = names("a", r * c)
       expect(resilience(grid(range(1, r).map((row) => acceptors.slice((row - 1) * c, row * c))))).toEqual({
         stays: { any: c - 1, some: r * (c - 1) },
@@ -121,9 +123,9 @@ describe("quorum systems", () => {
     }))
   })
 
-  it("have a worst-case resilience set by the smallest hitting set, and a best case set by the smallest quorums", () => {
+  it("have a worst-case resilience set by the smallest hitting set, and a best case set by the smallest quorums", async () => {
     const given = members.chain((acceptors) => fc.tuple(fc.constant(acceptors), quorums(acceptors), quorums(acceptors)))
-    fc.assert(fc.property(given, ([acceptors, phase1, phase2]) => {
+    await fc.assert(fc.property(given, ([acceptors, phase1, phase2]) => {
       const { changes, stays } = resilience({ members: acceptors, phase1, phase2 })
       const isMet = (quorum: ReadonlyArray<string>, down: ReadonlyArray<string>) =>
         quorum.some((name) => down.includes(name))

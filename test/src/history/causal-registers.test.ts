@@ -35,9 +35,9 @@ const threads = fc.array(step, { minLength: 5, maxLength: 12, size: "max" }).map
 /** The search is exponential, and refuting nine writes can take it minutes. Such an input is replaced by another. */
 const MAX_STEPS = 500_000
 
-it("agrees with the causal search, and orders every completed operation exactly once", () => {
+it("agrees with the causal search, and orders every completed operation exactly once", async () => {
   let [yes, no, inapplicable] = [0, 0, 0]
-  fc.assert(
+  await fc.assert(
     fc.property(threads, (threads) => {
       const object = keyValueStore()
       const search = new CausalSearch(new Transitions(object), threads)

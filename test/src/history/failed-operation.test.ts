@@ -54,7 +54,7 @@ const OPERATIONS: { readonly [name: string]: Apply } = {
 }
 
 describe.each([["small", 3], ["large", 300]])("on a %s state", (_, size) => {
-  it("operations have the outcomes that they have on a parsed snapshot, and change no earlier state", () => {
+  it("operations have the outcomes that they have on a parsed snapshot, and change no earlier state", async () => {
     const names = fc.array(fc.constantFrom(...Object.keys(OPERATIONS)), { minLength: 4 })
     const property = fc.property(names, fc.boolean(), (chosen, isFrozen) => {
       const states: Array<unknown> = [isFrozen ? frozen(stateOf(size)) : stateOf(size)]
@@ -70,7 +70,7 @@ describe.each([["small", 3], ["large", 300]])("on a %s state", (_, size) => {
     const examples = Object.keys(OPERATIONS).flatMap((name) =>
       [false, true].map((isFrozen): [Array<string>, boolean] => [["makes two keys share a value", name], isFrozen])
     )
-    fc.assert(property, { examples, numRuns: examples.length + 10 })
+    await fc.assert(property, { examples, numRuns: examples.length + 10 })
   })
 
   it("a write outside strict mode takes effect after a spread too", () => {

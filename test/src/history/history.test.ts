@@ -103,9 +103,9 @@ const isExplained = (intervals: ReadonlyArray<Interval>, mustPrecede: (one: Inte
 const shortHistories = events.filter((events) => intervalsOf(events).length <= 6)
 
 describe("the witness search", () => {
-  it("agrees with brute force on linearizability", () => {
+  it("agrees with brute force on linearizability", async () => {
     let [yes, no] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(shortHistories, (events) => {
         const explained = isExplained(intervalsOf(events), (one, other) => one.to < other.from)
         if (explained) yes++
@@ -116,9 +116,9 @@ describe("the witness search", () => {
     )
   })
 
-  it("agrees with brute force on sequential consistency", () => {
+  it("agrees with brute force on sequential consistency", async () => {
     let [yes, no] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(shortHistories, (events) => {
         const explained = isExplained(
           intervalsOf(events),
@@ -132,8 +132,8 @@ describe("the witness search", () => {
     )
   })
 
-  it("finds every linearizable history without abandoned operations sequentially consistent", () => {
-    fc.assert(
+  it("finds every linearizable history without abandoned operations sequentially consistent", async () => {
+    await fc.assert(
       fc.property(events, (events) => {
         const history = historyOf(events)
         fc.pre(Object.values(history).every(({ abandoned }) => abandoned === undefined))

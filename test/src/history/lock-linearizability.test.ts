@@ -38,14 +38,14 @@ const entries = fc.array(fc.array(request, { maxLength: 4 }), { maxLength: 3 }).
   })
 )
 
-it("the lock fast path agrees with the search, and returns a linearization or a self-contained conflict", () => {
+it("the lock fast path agrees with the search, and returns a linearization or a self-contained conflict", async () => {
   let [yes, no] = [0, 0]
   const hasWitness = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(mutex()), entries)
     search.run()
     return search.ending === "found"
   }
-  fc.assert(
+  await fc.assert(
     fc.property(entries, (entries) => {
       const found = checkLockHistory(mutex(), entries)
       if (found === undefined) return true

@@ -47,14 +47,14 @@ const entries = fc.record({
   ]
 })
 
-it("the queue fast path agrees with the search, and returns a linearization or a self-contained conflict", () => {
+it("the queue fast path agrees with the search, and returns a linearization or a self-contained conflict", async () => {
   let [yes, no, needsPending] = [0, 0, 0]
   const hasWitness = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(queue()), entries)
     search.run()
     return search.ending === "found"
   }
-  fc.assert(
+  await fc.assert(
     fc.property(entries, (entries) => {
       const unmatched = unmatchedDequeues(queue(), entries.map((entry) => [entry]), true)
       const found = unmatched === undefined ? checkQueueHistory(queue(), entries) : { wrong: unmatched }

@@ -20,10 +20,10 @@ const read = (values: ReadonlyArray<number>, invoked: number, at: number): Recor
   outcome: { _tag: "Ok", result: { _tag: "ReadOk", values }, at },
 })
 
-it.each(["linearizable", "convergent"] as const)("agrees with the general search: %s", (consistency) => {
+it.each(["linearizable", "convergent"] as const)("agrees with the general search: %s", async (consistency) => {
   const step = fc.record({ kind: fc.nat(4), value: fc.nat(4), shift: fc.nat(4), lasts: fc.nat(4) })
   const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 12 }), (steps) => {
       const history = steps.map(({ kind, lasts, shift, value }, index) => {
         const values = steps.slice(0, index).filter(({ kind }) => kind < 2).map(({ value }) => value)

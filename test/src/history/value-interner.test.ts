@@ -25,8 +25,8 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 }))
 
-it("values get the same ID if and only if they are equal, regardless of field order", () => {
-  fc.assert(
+it("values get the same ID if and only if they are equal, regardless of field order", async () => {
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 2, maxLength: 30 }), (values) => {
       const numbered = new ValueInterner()
       const numbers = new Map<string, number>()

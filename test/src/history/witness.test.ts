@@ -199,10 +199,10 @@ const hasWitness = (object: typeof objects[number]["object"], threads: Threads):
 
 it.each(objects.slice(0, 3))(
   "agrees with brute force on long histories of $name",
-  ({ object, recorded }) => {
+  async ({ object, recorded }) => {
     if ("step" in object) throw new Error("this one answers as it likes")
     const seen = { found: 0, none: 0, memory: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(longHistory(object, recorded), (threads) => {
         const search = new WitnessSearch(new Transitions(object), threads)
         search.run()
@@ -217,9 +217,9 @@ it.each(objects.slice(0, 3))(
 describe.each(objects)("a witness of $name", ({ object, recorded }) => {
   it.each([["and the times of", true], ["of", false]])(
     "is found if and only if the program order %s the operations can be satisfied",
-    (_, isTimed) => {
+    async (_, isTimed) => {
       let [yes, no] = [0, 0]
-      fc.assert(
+      await fc.assert(
         fc.property(threadsOf(recorded, isTimed), (threads) => {
           const expected = hasWitness(object, threads)
           if (expected) yes++

@@ -27,9 +27,9 @@ const entries = fc.record({
   })),
 ])
 
-it("the zone check agrees with the search, and returns a valid linearization", () => {
+it("the zone check agrees with the search, and returns a valid linearization", async () => {
   let [yes, no] = [0, 0]
-  fc.assert(
+  await fc.assert(
     fc.property(entries, (entries) => {
       const search = new WitnessSearch(new Transitions(register(0)), entries.map((entry) => [entry]))
       search.run()

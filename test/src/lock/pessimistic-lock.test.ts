@@ -244,14 +244,14 @@ describe("the client of the pessimistic lock", () => {
       const reaction = react("c1", client, state, { _tag: "Message", message }, context)
       return reaction._tag === "Next" && [reaction.state.phase, reaction.commands.some(({ _tag }) => _tag === "Send")]
     }
-    expect([receive("waiting", granted), receive("waiting", granted, "even")]).toEqual([["holding", false], [
-      "idle",
-      true,
-    ]])
-    expect([receive("holding", extended), receive("holding", extended, "odd")]).toEqual([["holding", false], [
-      "idle",
-      true,
-    ]])
+    expect([receive("waiting", granted), receive("waiting", granted, "even")]).toEqual([
+      ["holding", false],
+      ["idle", true],
+    ])
+    expect([receive("holding", extended), receive("holding", extended, "odd")]).toEqual([
+      ["holding", false],
+      ["idle", true],
+    ])
     // Only the term of the extension matters, not that of the previous lease.
     expect(receive("holding", extended, "even")).toEqual(["holding", false])
   })

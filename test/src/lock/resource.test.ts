@@ -6,10 +6,13 @@ import { ignore, machine, named, react, system, unordered } from "../../../src/i
 import { type Fencing, resource, ResourceMessage } from "../../../src/lock/index.ts"
 
 const request = (fencing: Fencing, message: typeof ResourceMessage.Type) => {
-  const reaction = react("r", resource(fencing), { value: 7, token: 34 }, { _tag: "Message", message }, {
-    now: 0,
-    from: "c1",
-  })
+  const reaction = react(
+    "r",
+    resource(fencing),
+    { value: 7, token: 34 },
+    { _tag: "Message", message },
+    { now: 0, from: "c1" },
+  )
   if (reaction._tag !== "Next") throw new Error("a resource answers")
   return [reaction.state, ...reaction.commands.map((command) => command._tag === "Send" ? command.message : command)]
 }

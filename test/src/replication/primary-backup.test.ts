@@ -33,10 +33,13 @@ describe("primary-backup replication", () => {
     (servers, messages, delays) => {
       const { answer, ask, run } = service(servers)
       for (
-        const [operation, result] of [[write("v1"), { _tag: "WriteOk" }], [READ, {
-          _tag: "ReadOk",
-          value: "v1",
-        }]] as const
+        const [operation, result] of [
+          [write("v1"), { _tag: "WriteOk" }],
+          [READ, {
+            _tag: "ReadOk",
+            value: "v1",
+          }],
+        ] as const
       ) {
         run.resetCosts()
         ask("c1", operation)

@@ -69,10 +69,13 @@ describe("a Raft cluster", () => {
     expect(run.forced(names("s", servers))).toBe(servers)
     run.settle()
     for (
-      const [operation, result] of [[write("v1"), { _tag: "WriteOk" }], [READ, {
-        _tag: "ReadOk",
-        value: "v1",
-      }]] as const
+      const [operation, result] of [
+        [write("v1"), { _tag: "WriteOk" }],
+        [READ, {
+          _tag: "ReadOk",
+          value: "v1",
+        }],
+      ] as const
     ) {
       run.resetCosts()
       ask("c1", operation)

@@ -196,9 +196,10 @@ it("a large key-value store on Raft survives an operation that has no key", () =
     cluster.input("c1", "ask", { operation })
     cluster.run(20)
   }
-  expect(cluster.replies.slice(5).map(({ value }) => value)).toMatchObject([{ _tag: "OperationFailed" }, {
-    value: "v",
-  }])
+  expect(cluster.replies.slice(5).map(({ value }) => value)).toMatchObject([
+    { _tag: "OperationFailed" },
+    { value: "v" },
+  ])
 })
 
 it.each(except("Multi-Paxos"))("%s serves new clients while idle sessions expire", (service) => {

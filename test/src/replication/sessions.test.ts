@@ -121,10 +121,10 @@ describe("the session table", () => {
     expect(() => noSessions(list, maxSessions)).toThrow("give a positive integer, or omit it to keep all sessions")
   })
 
-  it("executes no request twice, however clients restart and messages are duplicated, reordered or lost", () => {
+  it("executes no request twice, however clients restart and messages are duplicated, reordered or lost", async () => {
     const step = fc.tuple(fc.constantFrom("ask", "ask", "restart", "copy", "copy", "last", "last", "last"), fc.nat())
     let expiries = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 2 }), fc.array(step, { minLength: 80, maxLength: 120 }), (limit, steps) => {
         const run = new HandDriven(services(limit)[0][1])
         for (const [id, [kind, choice]] of steps.entries()) {

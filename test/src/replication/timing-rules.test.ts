@@ -22,8 +22,8 @@ const clocks = fc.record({
   late: fc.integer({ min: 0, max: 50 }),
 })
 
-it("leastTimeout exceeds the longest real gap between two heartbeats", () => {
-  fc.assert(
+it("leastTimeout exceeds the longest real gap between two heartbeats", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 10_000 }), clocks, between(0, 200), (period, clock, delay) => {
       const { late, rate } = clock
       // The sender's clock is slowest and its timer late; one heartbeat is fast and the next slow.
@@ -40,8 +40,8 @@ it("leastTimeout for heartbeats every 50 ms", () => {
   expect(minTimeout(50, { rate: { min: 99, max: 101 } }, { min: 0, max: 1 })).toBe(203)
 })
 
-it("leastKeyLife exceeds the real time from the first arrival to the last", () => {
-  fc.assert(
+it("leastKeyLife exceeds the real time from the first arrival to the last", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 10 }),
       between(1, 60_000),

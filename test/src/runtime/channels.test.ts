@@ -8,9 +8,9 @@ import { slow } from "../../support/slow.ts"
 import { deliversItems, MessagePair } from "./message-pair.ts"
 
 describe("a channel without loss", () => {
-  slow("drops only superseded messages, despite lost and reordered frames and restarts of the receiver", () => {
+  slow("drops only superseded messages, despite lost and reordered frames and restarts of the receiver", async () => {
     const seen = { superseded: 0 }
-    fc.assert(deliversItems(seen), reaching(100, { superseded: 20 }, () => seen))
+    await fc.assert(deliversItems(seen), reaching(100, { superseded: 20 }, () => seen))
   })
 
   it.each([

@@ -161,9 +161,11 @@ describe("a running process", () => {
         isFull = outcomes.length === 0
         return { yes: true }
       }
-      const coordinator = yield* run("coordinator", { reply: (_, outcome) => outcomes.push(outcome) }, {
-        milliseconds: 100_000,
-      })
+      const coordinator = yield* run(
+        "coordinator",
+        { reply: (_, outcome) => outcomes.push(outcome) },
+        { milliseconds: 100_000 },
+      )
       const p2 = yield* run("p2", { inputs: { vote: () => Effect.never } })
       const p1 = yield* run("p1", { inputs: { vote } })
       yield* coordinator.begin("t1")

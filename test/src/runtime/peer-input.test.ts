@@ -60,8 +60,10 @@ const runWithInput = (
     Effect.scoped(Effect.gen(function*() {
       const node = yield* start(echoes, { name: "node", milliseconds: 50, trace: true })
       const rejected = yield* Effect.forEach(texts, (text) => Effect.isFailure(receive("peer", text)))
-      const begun = yield* Effect.forEach(names, (name) =>
-        node.begin(name).pipe(Effect.as("begun"), Effect.catch(({ _tag }) => Effect.succeed(_tag))))
+      const begun = yield* Effect.forEach(
+        names,
+        (name) => node.begin(name).pipe(Effect.as("begun"), Effect.catch(({ _tag }) => Effect.succeed(_tag))),
+      )
       yield* pass()
       for (const name of names) {
         yield* Effect.andThen(node.trace(name), node.end(name))
@@ -153,12 +155,12 @@ describe.each(networks)("on a network with loss $loss, a node keeps running", (n
   })
 })
 
-it("lines are the same however the bytes are split, and invalid or long ones are reported", () => {
+it("lines are the same however the bytes are split, and invalid or long ones are reported", async () => {
   const text = fc.array(fc.string({ unit: fc.constantFrom("a", "ü", "😀", "\ufeff"), maxLength: 6 })).map((lines) =>
     Buffer.from(`${lines.join("\n")}\n`)
   )
   const bytes = fc.oneof(text, fc.uint8Array().map((bytes) => Buffer.from([...bytes, 10])))
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.integer({ min: 1, max: 9 }), (bytes, size) => {
       const lines = new Lines(16)
       const taken = Array.from(

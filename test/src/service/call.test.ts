@@ -33,10 +33,13 @@ it("a fallible service respects its outage budget, and keeps its state across a 
 
 describe("a caller", () => {
   it("works as a role of a service that calls another through a breaker", () => {
-    const service = composedProcess({ orders: orders(), payment: caller({ self: "o1", to: "breaker", calls: 2 }) }, {
-      "payment.call": { orders: (price) => ({ request: price }) },
-      "orders.paid": { payment: (reply) => ({ result: reply._tag === "Answer" ? reply.result : reply._tag }) },
-    })
+    const service = composedProcess(
+      { orders: orders(), payment: caller({ self: "o1", to: "breaker", calls: 2 }) },
+      {
+        "payment.call": { orders: (price) => ({ request: price }) },
+        "orders.paid": { payment: (reply) => ({ result: reply._tag === "Answer" ? reply.result : reply._tag }) },
+      },
+    )
     const run = new HandDriven({
       processes: [
         named("o1", service),

@@ -44,9 +44,13 @@ const stores = (stock: number, money: number) => {
       const [after, result] = objects[store].apply(states[store], operation)
       states[store] = after
       asked.push(`${operation._tag} ${store}`)
-      reaction = react(self, service, reaction.state, { _tag: "Input", input: "answered", args: { result } }, {
-        now: 0,
-      })
+      reaction = react(
+        self,
+        service,
+        reaction.state,
+        { _tag: "Input", input: "answered", args: { result } },
+        { now: 0 },
+      )
     }
     return { asked, told: undefined }
   }

@@ -222,8 +222,8 @@ describe("every behaviour", () => {
         larger: withDelay(description, { min: 0, max: 2 }),
       })),
     ],
-  ])("%s", (_, pairs) => {
-    fc.assert(
+  ])("%s", async (_, pairs) => {
+    await fc.assert(
       fc.property(pairs, (pair) => {
         const steps = unmatchedSteps(pair)
         fc.pre(steps !== undefined)

@@ -56,10 +56,10 @@ const starvesTimer = ({ fairness = [], trace }: PropertyResult): boolean =>
 
 const tally = (counts: Map<string, number>, name: string): void => void counts.set(name, (counts.get(name) ?? 0) + 1)
 
-it("monotonicity: a weaker network, clock, detector or assumption, or more faults, never turn violated into holds", () => {
+it("monotonicity: a weaker network, clock, detector or assumption, or more faults, never turn violated into holds", async () => {
   /** Per weakening: how often the weaker system was proved live, so that a wrong `holds` could have shown. */
   const witnesses = new Map<string, number>()
-  fc.assert(
+  await fc.assert(
     fc.property(liveSystem, fc.tuple(fc.nat(), fc.nat(), fc.nat()), (described, picks) => {
       const model = temporalModel(described)
       const strong = resultsOf(model)
@@ -112,9 +112,9 @@ const bystander = (described: LiveSystem) => {
   })
 }
 
-it("independence: neither another property nor an unrelated subsystem changes a verdict", () => {
+it("independence: neither another property nor an unrelated subsystem changes a verdict", async () => {
   const seen = new Map<string, number>()
-  fc.assert(
+  await fc.assert(
     fc.property(liveSystem, fc.nat(), (described, pick) => {
       const own = systemOf(described)
       const properties = propertiesOf(described, own)

@@ -185,7 +185,7 @@ it("a failure domain limits faults as in the reference simulator", () => {
   compareWithSimulator(limited, 3)
 }, 3_600_000)
 
-it("adding faults never hides a deadlock", () => {
+it("adding faults never hides a deadlock", async () => {
   let deadlocks = 0
   let found = 0
   const verdictOf = (description: SystemDescription, property: string, maxStates: number) => {
@@ -197,7 +197,7 @@ it("adding faults never hides a deadlock", () => {
     while (!search.run(60_000));
     return search.report().verdict
   }
-  fc.assert(
+  await fc.assert(
     fc.property(systemDescription, fc.constantFrom("ends", "halts"), (description, property) => {
       // Most deadlocks are shallow, so a small search suffices.
       if (verdictOf(faultless(description), property, 300) !== "violated") return
@@ -210,8 +210,8 @@ it("adding faults never hides a deadlock", () => {
   )
 }, 3_600_000)
 
-it("the engine agrees with the naive twin on random systems", () => {
-  fc.assert(
+it("the engine agrees with the naive twin on random systems", async () => {
+  await fc.assert(
     fc.property(systemDescription, choices, (description, given) => {
       const states = agree(randomSystem(description), given, MAX_STATES)
       fc.pre(states !== undefined)
@@ -234,8 +234,8 @@ const observableStates = (model: AnyModel): ReadonlySet<string> | undefined => {
 
 it(
   "mid-step crashes add only lost replies to the behaviours of crashes that lose unsent messages",
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(systemDescription, (description) => {
         const model = randomSystem(description)
         fc.pre("loseUnsent" in model.actions || "broken" in model.variables)

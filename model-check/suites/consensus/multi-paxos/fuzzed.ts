@@ -39,57 +39,58 @@ const sizeRules = (batchBytes = Infinity): Rules<unknown> => ({
 })
 
 /** Duplication is bounded, since no state would record an unbounded fault for a witness. */
-const withOptions = ({ further, lostDisks = 0, ...options }: Options, bug?: SeededChange) =>
-(
-  given: ConstantsOf<typeof constants>,
-): AnyModel => {
-  const original = definitionOf(given, majority)
-  const clients = names("c", given.clients)
-  const definition = {
-    ...original,
-    ...options,
-    network: unordered({ loss: given.losses, duplication: 20 }),
-    faults: { ...original.faults, replacement: { total: lostDisks, of: clients } },
+const withOptions =
+  ({ further, lostDisks = 0, ...options }: Options, bug?: SeededChange) =>
+  (
+    given: ConstantsOf<typeof constants>,
+  ): AnyModel => {
+    const original = definitionOf(given, majority)
+    const clients = names("c", given.clients)
+    const definition = {
+      ...original,
+      ...options,
+      network: unordered({ loss: given.losses, duplication: 20 }),
+      faults: { ...original.faults, replacement: { total: lostDisks, of: clients } },
+    }
+    const rules = sizeRules(options.batchBytes)
+    const { ghosts, processes, ...plain } = withSlotVotes(multiPaxos(definition), definition).definition
+    const service = system({
+      ...plain,
+      processes: withBug(processes, bug),
+      ghosts: { ...ghosts!, conduct: ruleViolations(definition.quorums.members, rules) },
+    })
+    const { members: servers, phase1, phase2 } = definition.quorums
+    const live = (s: AnyState, cutOff: ReadonlyArray<string>) =>
+      servers.filter((name) => s.status[name] !== "stopped" && !cutOff.includes(name))
+    const safety = {
+      ...always(service, { ...definition, object: withFailures(definition.object) }),
+      ...ruleInvariants(service, rules),
+      ...consistentRetries(service, definition),
+      ...voteLemmas(service, definition.quorums),
+      ...further?.(service, definition),
+    }
+    const { process: client } = service.definition.processes.at(-1)!
+    const model = service.model({
+      ...safety,
+      ...options.object === account &&
+        { mayThrow: service.reachable(somewhere(({ applied }) => applied && hasFailure(applied))) },
+      ...lostDisks > 0 &&
+        { mayWriteAfterDataLoss: service.reachable(somewhere(({ log }) => log?.some(isAfterDataLoss))) },
+    })
+    return stabilizing(lostDisks > 0 ? acceptingDataLoss(model, client) : model, {
+      servers,
+      within: 1_000,
+      holdsFor: 40,
+      inputs: ["ask"],
+      maxInputs: clients.length,
+      duration: ({ process, timer }) => timer === "election" ? 25 + 2 * servers.indexOf(process) : 20,
+      // With plain heartbeats, a candidate that cannot receive preempts the others forever.
+      tolerates: (s, { blocks, of }) =>
+        (given.acknowledgedHeartbeats || blocks === "both") &&
+        [phase1, phase2].every((quorums) => hasQuorum(quorums, live(s, of))),
+      goal: (s, cutOff) => clients.every((name) => !s.state[name].waiting) && convergedBallot(s, live(s, cutOff)),
+    })
   }
-  const rules = sizeRules(options.batchBytes)
-  const { ghosts, processes, ...plain } = withSlotVotes(multiPaxos(definition), definition).definition
-  const service = system({
-    ...plain,
-    processes: withBug(processes, bug),
-    ghosts: { ...ghosts!, conduct: ruleViolations(definition.quorums.members, rules) },
-  })
-  const { members: servers, phase1, phase2 } = definition.quorums
-  const live = (s: AnyState, cutOff: ReadonlyArray<string>) =>
-    servers.filter((name) => s.status[name] !== "stopped" && !cutOff.includes(name))
-  const safety = {
-    ...always(service, { ...definition, object: withFailures(definition.object) }),
-    ...ruleInvariants(service, rules),
-    ...consistentRetries(service, definition),
-    ...voteLemmas(service, definition.quorums),
-    ...further?.(service, definition),
-  }
-  const { process: client } = service.definition.processes.at(-1)!
-  const model = service.model({
-    ...safety,
-    ...options.object === account &&
-      { mayThrow: service.reachable(somewhere(({ applied }) => applied && hasFailure(applied))) },
-    ...lostDisks > 0 &&
-      { mayWriteAfterDataLoss: service.reachable(somewhere(({ log }) => log?.some(isAfterDataLoss))) },
-  })
-  return stabilizing(lostDisks > 0 ? acceptingDataLoss(model, client) : model, {
-    servers,
-    within: 1_000,
-    holdsFor: 40,
-    inputs: ["ask"],
-    maxInputs: clients.length,
-    duration: ({ process, timer }) => timer === "election" ? 25 + 2 * servers.indexOf(process) : 20,
-    // With plain heartbeats, a candidate that cannot receive preempts the others forever.
-    tolerates: (s, { blocks, of }) =>
-      (given.acknowledgedHeartbeats || blocks === "both") &&
-      [phase1, phase2].every((quorums) => hasQuorum(quorums, live(s, of))),
-    goal: (s, cutOff) => clients.every((name) => !s.state[name].waiting) && convergedBallot(s, live(s, cutOff)),
-  })
-}
 
 /** Clients have more requests than a walk completes. Gaps in the log are left to the configuration `gaps`. */
 const modelOf = (options: Options, bug?: SeededChange) =>

@@ -182,17 +182,19 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     probeSkipped: {
       receive: {
         Appended: (original, _, message, { from }) =>
-          andThen(original(), (state: any) =>
-            state.role.probing?.includes(from) && state.role.matchIndex[from] + 1 === state.role.nextIndex[from]
-              ? original(state, { ...message, success: true, index: state.role.matchIndex[from] })
-              : next(state)),
+          andThen(
+            original(),
+            (state: any) =>
+              state.role.probing?.includes(from) && state.role.matchIndex[from] + 1 === state.role.nextIndex[from]
+                ? original(state, { ...message, success: true, index: state.role.matchIndex[from] })
+                : next(state),
+          ),
       },
     },
     /** A leader ignores the report of a missing chunk. */
     missingChunkIgnored: {
       receive: {
-        ChunkReceived: (original, _, { isMissing }) =>
-          isMissing ? ignore : original(),
+        ChunkReceived: (original, _, { isMissing }) => isMissing ? ignore : original(),
       },
     },
     /** A leader counts its learner's acknowledgement towards a commit, in place of a member's. */
@@ -200,9 +202,7 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
       receive: {
         Appended: (original, state, message, { from }) => {
           const { role } = state
-          const member = membersOf(state).find((name) =>
-            role.matchIndex?.[name] < message.index
-          )
+          const member = membersOf(state).find((name) => role.matchIndex?.[name] < message.index)
           return role.learner?.server === from && message.success && member !== undefined
             ? andThen(original(state, message, { from: member }), (after: any) => original({ ...after, role }))
             : original()

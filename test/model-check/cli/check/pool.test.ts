@@ -105,10 +105,14 @@ const simulate = async ({ interrupt, kinds, refuted, schedule = [0], second, sec
 
   /** The workers that have not been terminated. */
   const members = new Set<object>()
-  const pool = new Pool(start, {
-    print: ({ text }) => void lines.push(String(text)),
-    show: ({ configuration, report }) => void lines.push(`${configuration}: ${report.stopped ?? "holds"}`),
-  }, { cores: 4, seconds: () => clock })
+  const pool = new Pool(
+    start,
+    {
+      print: ({ text }) => void lines.push(String(text)),
+      show: ({ configuration, report }) => void lines.push(`${configuration}: ${report.stopped ?? "holds"}`),
+    },
+    { cores: 4, seconds: () => clock },
+  )
   const run: { status?: number } = {}
   void pool.run().then((status) => run.status = status)
   for (let step = 0; run.status === undefined; step++) {

@@ -25,10 +25,10 @@ const selections = fc.array(
   { maxLength: 40, size: "max" },
 ).map((rows) => rows.map((row, at) => ({ ...row, configuration: String(at) })))
 
-it("partitions configurations into balanced shards, and checks a suite's coverage once or reports it as split", () => {
+it("partitions configurations into balanced shards, and checks a suite's coverage once or reports it as split", async () => {
   const seen = { together: 0, split: 0 }
   const whole = SUITES.map((name) => ({ name, unreachable: {}, isPart: false }))
-  fc.assert(
+  await fc.assert(
     fc.property(selections, fc.integer({ min: 1, max: 6 }), (planned, count) => {
       const shards = range(1, count).map((index) => shardOf({ planned, whole }, { index, count }))
       const positions = shards.flatMap((shard) => shard.planned.map((one) => planned.indexOf(one)))

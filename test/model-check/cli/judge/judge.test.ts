@@ -55,11 +55,11 @@ describe("touchstone judge", () => {
   })
 
   it.each([
-    ["register", { process: 7, _tag: "Invoked", operation: { _tag: "Write", value: 1 } }, {
-      process: "7",
-      _tag: "Ok",
-      result: { _tag: "WriteOk" },
-    }],
+    [
+      "register",
+      { process: 7, _tag: "Invoked", operation: { _tag: "Write", value: 1 } },
+      { process: "7", _tag: "Ok", result: { _tag: "WriteOk" } },
+    ],
     ["register", {
       process: 7,
       operation: { _tag: "Write", value: 1 },
@@ -155,10 +155,10 @@ describe("touchstone judge", () => {
       return JSON.parse(stdout) as unknown
     }))
     for (const result of results) expect([validate(result), validate.errors]).toEqual([true, null])
-    expect(results).toMatchObject([{ verdict: "consistent" }, {
-      verdict: "inconsistent",
-      core: [{ line: 3, process: "b" }],
-    }])
+    expect(results).toMatchObject([
+      { verdict: "consistent" },
+      { verdict: "inconsistent", core: [{ line: 3, process: "b" }] },
+    ])
   })
 
   it("accepts EDN keywords in --set", async () => {

@@ -4,8 +4,7 @@ import { IMPORTS, written } from "../../proof/modules.ts"
 import { start, touchstone } from "../../touchstone.ts"
 
 /** A module with a trivial proof. `inProver` is code that it runs whenever a prover's thread loads it. */
-const moduleOf = (name: string, inProver = ""): string =>
-  `${IMPORTS}
+const moduleOf = (name: string, inProver = ""): string => `${IMPORTS}
 if (!import.meta.url.includes("?symbolic") && !process.getBuiltinModule("node:worker_threads").isMainThread) {
   ${inProver}
 }

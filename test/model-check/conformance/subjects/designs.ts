@@ -416,8 +416,10 @@ export const optimisticLockDesigns = [
               Effect.catchIf(
                 () => bug?.startsWith("takes") === true,
                 (error) =>
-                  Effect.flatMap(table.row, (row) =>
-                    row.version === version ? Effect.succeed(false) : Effect.fail(error)),
+                  Effect.flatMap(
+                    table.row,
+                    (row) => row.version === version ? Effect.succeed(false) : Effect.fail(error),
+                  ),
               ),
             )),
       }),

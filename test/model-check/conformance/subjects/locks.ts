@@ -93,24 +93,27 @@ export const locks = [
     "a file with a heartbeat",
     { "removes a stale file that was just replaced": "mutualExclusion" },
     (bug, options) =>
-      checkLock({
-        sharedClient: false,
-        lease: 5_000,
-        renews: true,
-        store: () => new Documents<number>(),
-        client: (files) => ({
-          async tryAcquire() {
-            const { value: modified = Infinity } = await files.get("lock")
-            if (modified + 5_000 < Date.now()) await files.delete("lock", bug ? undefined : modified)
-            let written = Date.now()
-            if (!await files.put("lock", written, { at: 0 })) return false
-            const beat = () => files.put("lock", written = Date.now())
-            const timer = setInterval(beat, 2_100)
-            return () => (clearInterval(timer), files.delete("lock", written))
-          },
-          release: (unlock) => unlock(),
-        }),
-      }, { ...options, without: ["late", "lost", "pause"] }),
+      checkLock(
+        {
+          sharedClient: false,
+          lease: 5_000,
+          renews: true,
+          store: () => new Documents<number>(),
+          client: (files) => ({
+            async tryAcquire() {
+              const { value: modified = Infinity } = await files.get("lock")
+              if (modified + 5_000 < Date.now()) await files.delete("lock", bug ? undefined : modified)
+              let written = Date.now()
+              if (!await files.put("lock", written, { at: 0 })) return false
+              const beat = () => files.put("lock", written = Date.now())
+              const timer = setInterval(beat, 2_100)
+              return () => (clearInterval(timer), files.delete("lock", written))
+            },
+            release: (unlock) => unlock(),
+          }),
+        },
+        { ...options, without: ["late", "lost", "pause"] },
+      ),
   ),
   family("a long lease with fast polling, in Effect", {
     "compares the owner in the client": "mutualExclusion",

@@ -111,9 +111,8 @@ export const pipelinedRaft = family(
   "Raft with a no-op and pipelining",
   { "commits an entry of an earlier term": "linearizability" },
   (bug, options) =>
-    checkReplicatedStore({ node: (context) => server(bug !== undefined, context) }, {
-      ordered: true,
-      without: ["crash"],
-      ...options,
-    }),
+    checkReplicatedStore(
+      { node: (context) => server(bug !== undefined, context) },
+      { ordered: true, without: ["crash"], ...options },
+    ),
 )

@@ -12,9 +12,9 @@ import { lower } from "../../../support/thresholds.ts"
 // Fields widen and move with nearly every new value, and many predicates read too much for a table.
 beforeEach(() => lower({ WORD_BITS: 8, INTERNED_BITS: 1, COUNT_BITS: 1, STEP_BITS: 6 }))
 
-it("caches steps, and only those that satisfy all predicates", () => {
+it("caches steps, and only those that satisfy all predicates", async () => {
   let known = 0
-  fc.assert(
+  await fc.assert(
     fc.property(soundDescription, fc.array(fc.nat(), { minLength: 10, maxLength: 30 }), (description, choices) => {
       const model = randomModel(description)
       const transitions = compile(model)

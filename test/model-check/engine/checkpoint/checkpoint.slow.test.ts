@@ -135,8 +135,8 @@ const whole = (model: AnyModel, options: SearchOptions): unknown => {
 
 it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmetric models": 15 }))(
   "agrees with an uninterrupted search on $runs random $kind, after any number of crashes",
-  ({ described, kind, runs }) => {
-    fc.assert(
+  async ({ described, kind, runs }) => {
+    await fc.assert(
       fc.property(described, options, kills, (described, options, kills) => {
         const model: AnyModel = load({ kind, described })
         fc.pre(isDivisible(model) && !listsInstances(described))
@@ -182,9 +182,9 @@ it.each(
     "models of rich values": 1,
     "models with a constraint": 1,
   }),
-)("resumes with a different number of threads on $runs random $kind", ({ described, kind, runs }) => {
+)("resumes with a different number of threads on $runs random $kind", async ({ described, kind, runs }) => {
   const interrupts = fc.array(fc.tuple(fc.nat(2), fc.nat(40), fc.boolean()), { minLength: 1, maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(described, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
       const given = { kind, described }
       const model: AnyModel = load(given)
@@ -368,11 +368,11 @@ slow("reads traces from disk when memory is short", () => {
   })
   const searched = (memory: number, checkpoint?: OpenFolder) =>
     runToEnd(
-      new ParallelSearch(cube, { memory }, {
-        threads: noWorkers,
-        source: { module: "", model: "" },
-        ...checkpoint && { folder: checkpoint },
-      }),
+      new ParallelSearch(
+        cube,
+        { memory },
+        { threads: noWorkers, source: { module: "", model: "" }, ...checkpoint && { folder: checkpoint } },
+      ),
     )
   // That is enough for the states, and too little for a kernel.
   const all = searched(2 ** 25)

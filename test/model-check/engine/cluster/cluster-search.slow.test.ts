@@ -173,11 +173,11 @@ it("writes a checkpoint before an interrupted runner leaves, while the others wa
   )
   for (const runners of all) {
     searches.push(
-      new ClusterSearch(model, {}, {
-        runners,
-        sizes: SELDOM,
-        checkpoint: { folder: folderOf(runners), identity: storedIdentityOf(model, {}) },
-      }),
+      new ClusterSearch(
+        model,
+        {},
+        { runners, sizes: SELDOM, checkpoint: { folder: folderOf(runners), identity: storedIdentityOf(model, {}) } },
+      ),
     )
   }
   const [staying, leaving] = searches as [ClusterSearch, ClusterSearch]
@@ -309,8 +309,8 @@ describe("fails", () => {
   })
 })
 
-it("terminates load balancing with no runner far above the mean", () => {
-  fc.assert(
+it("terminates load balancing with no runner far above the mean", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(5_000), { minLength: 1, maxLength: 9 }), (sizes) => {
       const mean = sizes.reduce((sum, size) => sum + size) / sizes.length
       for (let moves = movesFor(sizes, [1, 700]); moves.length > 0; moves = movesFor(sizes, [1, 700])) {

@@ -28,9 +28,9 @@ describe("iterative deepening", () => {
       ["models", soundDescription.map((description) => randomModel(description)), 20],
       ...slowRows([["systems", systemDescription.map((description) => randomSystem(description)), 10]] as const),
     ] as const,
-  )("matches the verdicts and trace lengths of breadth-first search on random %s", (_, random, runs) => {
+  )("matches the verdicts and trace lengths of breadth-first search on random %s", async (_, random, runs) => {
     let traces = 0
-    fc.assert(
+    await fc.assert(
       fc.property(random, (model) => {
         const wide = finished(new ExplicitSearch(model, { ...limits, keepGoing: true }))
         fc.pre(wide.stopped !== "max-states")
@@ -53,9 +53,9 @@ describe("iterative deepening", () => {
     )
   }, 600_000)
 
-  it("stops at the first violation, with a shortest trace", () => {
+  it("stops at the first violation, with a shortest trace", async () => {
     let traces = 0
-    fc.assert(
+    await fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
         const wide = finished(new ExplicitSearch(model, { ...limits, keepGoing: true }))

@@ -4,9 +4,9 @@ import { Depths } from "../../../../model-check/engine/explore/depths.ts"
 import { Memory } from "../../../../model-check/engine/memory.ts"
 import { replay } from "../../../support/replay.ts"
 
-it("counts each state once, and reopens it whenever a shorter path is found", () => {
+it("counts each state once, and reopens it whenever a shorter path is found", async () => {
   const event = fc.record({ state: fc.nat(2_000), depth: fc.integer({ min: 1, max: 9 }), expands: fc.boolean() })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event), (events) => {
       const depths = new Depths(new Memory())
       const known = new Map<number, { least: number; expanded: boolean }>()

@@ -142,8 +142,8 @@ const plainStores: Stores = {
 }
 
 describe("a search", () => {
-  it("finds the same states and paths with custom stores", () => {
-    fc.assert(
+  it("finds the same states and paths with custom stores", async () => {
+    await fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
         fc.pre(naiveTwin(model, { maxStates: 150 }).distinct <= 150)

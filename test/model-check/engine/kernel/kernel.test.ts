@@ -93,10 +93,10 @@ const isCostly = ({ kind }: { readonly kind: string }): boolean =>
 
 it.each([...sources.filter((source) => !isCostly(source)), ...slowRows(sources.filter(isCostly))])(
   "gives identical reports with and without the kernel on random $kind",
-  ({ described, fullRuns, make }) => {
+  async ({ described, fullRuns, make }) => {
     const built = vi.spyOn(Kernel.prototype, "build")
     let states = 0
-    fc.assert(
+    await fc.assert(
       fc.property(
         described,
         options,

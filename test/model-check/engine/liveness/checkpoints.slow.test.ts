@@ -48,10 +48,10 @@ const resultsOf = (report: Report) => {
 
 it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
   "a search that is stopped at random points ends like an uninterrupted one: %s",
-  (_, source, runs) => {
+  async (_, source, runs) => {
     const seen = { resumed: 0, lassos: 0 }
     const endings = fc.array(ending, { minLength: 1, maxLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(source, endings, fc.boolean(), fc.constantFrom(4, 1_000), (model, endings, keepGoing, firstCheck) => {
         const whole = finished(
           new ExplicitSearch(model, { keepGoing, maxStates: 300, symmetry: false }, { cycles: { first: firstCheck } }),

@@ -130,13 +130,13 @@ describe("an error in the fairness rules", () => {
   })
 })
 
-it("early checks change no verdict, trace or count of a random model, except that they may end its search", () => {
+it("early checks change no verdict, trace or count of a random model, except that they may end its search", async () => {
   const seen = { ended: 0, continued: 0 }
   const selections = fc.subarray(["happens", "follows", "recurs", "settles", "lasts", "avoids", "visits"], {
     minLength: 1,
     maxLength: 2,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(paintedGraphs, selections, fc.constantFrom(0, Infinity), (graph, selected, slice) => {
       const model = { ...graph, properties: Object.fromEntries(selected.map((name) => [name, graph.properties[name]])) }
       const [early, late] = [1, Infinity].map((early) =>

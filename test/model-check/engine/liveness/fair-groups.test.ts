@@ -210,10 +210,11 @@ describe("the identity of a search", () => {
   it("includes the fairness and the triggers that liveness depends on", () => {
     const waving = (strength: "weak" | "strong") => workers({}, {}, { wave: fair(actions.wave, strength) })
     for (
-      const [one, other] of [[perProcess, together], [together, faultsEnd(together)], [
-        waving("weak"),
-        waving("strong"),
-      ]]
+      const [one, other] of [
+        [perProcess, together],
+        [together, faultsEnd(together)],
+        [waving("weak"), waving("strong")],
+      ]
     ) {
       expect(changed(one, other)).toBe("the fairness of the model has changed")
     }

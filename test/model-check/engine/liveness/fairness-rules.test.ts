@@ -91,9 +91,9 @@ const isViolated = ({ doFaultsEnd, edges, goal, pending }: Graph): boolean => {
   return [...reached(0, edges)].some((start) => subsets.some((taken) => isFair(start, taken)))
 }
 
-it("fairness rules agree with brute force: self-loops, pending obligations, resets and conditional steps", () => {
+it("fairness rules agree with brute force: self-loops, pending obligations, resets and conditional steps", async () => {
   const seen = { holds: 0, violated: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(graph, (given) => {
       const model = modelOf(given)
       const search = new ExplicitSearch(model)

@@ -84,9 +84,9 @@ const lengthOf = ({ trace }: PropertyResult): number | undefined =>
   trace && trace.steps.length - (trace.loop === trace.steps.length - 1 ? 0 : 1)
 
 describe("liveness checking", () => {
-  it("agrees with brute force, and finds a shortest counterexample", () => {
+  it("agrees with brute force, and finds a shortest counterexample", async () => {
     const seen = { holds: 0, violated: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, (graph) => {
         const model = modelOf(graph)
         const length = shortestLasso(graph.each ? splitByTarget(graph) : graph)
@@ -101,7 +101,7 @@ describe("liveness checking", () => {
     )
   })
 
-  it("decides many properties in one search", () => {
+  it("decides many properties in one search", async () => {
     const specs = fc.array(
       fc.record({
         kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways", "leadsToAlways"),
@@ -110,7 +110,7 @@ describe("liveness checking", () => {
       }),
       { minLength: 12, maxLength: 20 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, specs, (graph, specs) => {
         const model = variant(modelOf(graph), "many", () => ({
           properties: Object.fromEntries(specs.map((spec, index) => [`p${index}`, propertyOf(spec)])),
@@ -123,8 +123,8 @@ describe("liveness checking", () => {
     )
   })
 
-  slow("gives the same verdict in other search orders, and when paused", () => {
-    fc.assert(
+  slow("gives the same verdict in other search orders, and when paused", async () => {
+    await fc.assert(
       fc.property(graphs, fc.constantFrom("dfs", "dfid"), (graph, search) => {
         const model = modelOf(graph)
         const { verdict } = resultOf(model)

@@ -52,9 +52,9 @@ const withoutInvariant = (model: AnyModel): AnyModel => {
 }
 
 describe("a partial graph of a random model", () => {
-  it("has exactly the brute-force lassos at a depth limit, and at least those at a state limit", () => {
+  it("has exactly the brute-force lassos at a depth limit, and at least those at a state limit", async () => {
     const seen = { early: 0, hidden: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(smallGraphs, fc.integer({ min: 1, max: 7 }), (model, limit) => {
         const levels = levelsOf(model)
         const search = (options: SearchOptions) => finished(new ExplicitSearch(model, { keepGoing: true, ...options }))
@@ -76,9 +76,9 @@ describe("a partial graph of a random model", () => {
     )
   })
 
-  it("ends the search at the first periodic check that has a lasso, whatever the slices", () => {
+  it("ends the search at the first periodic check that has a lasso, whatever the slices", async () => {
     let early = 0
-    fc.assert(
+    await fc.assert(
       fc.property(smallGraphs.map(withoutInvariant), fc.constantFrom(1, 2, 3), (model, first) => {
         const levels = levelsOf(model)
         let [expected, stopped]: [ReadonlyArray<string>, Stopped?] = [violatedWithin(model, levels.flat())]
@@ -102,9 +102,9 @@ describe("a partial graph of a random model", () => {
 
   it.each([["graphs", paintedGraphs, 20], ...slowRows([["systems", liveSystems, 10]] as const)] as const)(
     "changes no result of a search that continues, and has only real lassos after an interrupt: %s",
-    (_, source, runs) => {
+    async (_, source, runs) => {
       let lassos = 0
-      fc.assert(
+      await fc.assert(
         fc.property(source, fc.constantFrom("bfs", "dfs"), fc.nat(100), (model, search, percent) => {
           const options = { search, keepGoing: true, maxStates: 400 }
           const whole = finished(new ExplicitSearch(model, options))
@@ -131,13 +131,13 @@ describe("a partial graph of a random model", () => {
 
 it.each([["graphs", paintedGraphs, 30], ...slowRows([["systems", liveSystems, 8]] as const)] as const)(
   "the kernel changes nothing in a search with liveness properties: %s",
-  (_, source, runs) => {
+  async (_, source, runs) => {
     const build = vi.spyOn(Kernel.prototype, "build")
     const relist = vi.spyOn(Kernel.prototype, "relist")
     const step = vi.spyOn(StepGraph.prototype, "step")
     const options = fc.record({ search: fc.constantFrom("bfs", "dfs"), maxStates: fc.integer({ min: 100, max: 800 }) })
     let [built, relisted] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(source, options, fc.constantFrom(4, 1_000), (model, options, first) => {
         const [fast, plain] = [0, Infinity].map((kernel) => {
           const search = new ExplicitSearch(model, { ...options, keepGoing: true }, { kernel, cycles: { first } })

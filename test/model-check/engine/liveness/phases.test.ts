@@ -23,36 +23,39 @@ const phased = (model: AnyModel, options: SearchOptions, firstCheck = 2 ** 20) =
     { headStart: 2, alone: 0, width: 0, firstCheck },
   )
 
-slow("two phases agree with one search on random symmetric models, and keep the safety verdicts at a limit", () => {
-  let kept = 0
-  fc.assert(
-    fc.property(symmetricModels, fc.constantFrom(2, 8), (model, firstCheck) => {
-      const options = { keepGoing: true, maxStates: 150 }
-      const whole = finished(new ExplicitSearch(model, { ...options, symmetry: false }))
-      fc.pre(whole.stopped === undefined)
-      const both = finished(phased(model, options, firstCheck))
-      expect([lengths(both), both.distinct, both.generated, both.verdict, both.vacuous])
-        .toEqual([lengths(whole), whole.distinct, whole.generated, whole.verdict, whole.vacuous])
+slow(
+  "two phases agree with one search on random symmetric models, and keep the safety verdicts at a limit",
+  async () => {
+    let kept = 0
+    await fc.assert(
+      fc.property(symmetricModels, fc.constantFrom(2, 8), (model, firstCheck) => {
+        const options = { keepGoing: true, maxStates: 150 }
+        const whole = finished(new ExplicitSearch(model, { ...options, symmetry: false }))
+        fc.pre(whole.stopped === undefined)
+        const both = finished(phased(model, options, firstCheck))
+        expect([lengths(both), both.distinct, both.generated, both.verdict, both.vacuous])
+          .toEqual([lengths(whole), whole.distinct, whole.generated, whole.verdict, whole.vacuous])
 
-      // Without `keepGoing`, either search may end the check.
-      const [stopping, sliced] = [Infinity, 0].map((slice) => finished(phased(model, {}, firstCheck), slice))
-      expect(timeless(sliced)).toEqual(timeless(stopping))
-      for (const { name, verdict } of stopping?.properties ?? []) {
-        expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
-      }
+        // Without `keepGoing`, either search may end the check.
+        const [stopping, sliced] = [Infinity, 0].map((slice) => finished(phased(model, {}, firstCheck), slice))
+        expect(timeless(sliced)).toEqual(timeless(stopping))
+        for (const { name, verdict } of stopping?.properties ?? []) {
+          expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
+        }
 
-      const reduced = finished(new ExplicitSearch(safetyModel(model), options))
-      // The limit does not apply to initial states.
-      if (reduced.distinct === whole.distinct || whole.depth === 1) return
-      const limited = finished(phased(model, { keepGoing: true, maxStates: reduced.distinct }))
-      const { advances: _, isFree: __, ...safety } = lengths(whole)
-      expect([limited.stopped, lengths(limited)]).toEqual(["max-states", expect.objectContaining(safety)])
-      expect(limited.verdict).not.toBe("holds")
-      kept++
-    }),
-    reaching(20, { kept: 4 }, () => ({ kept })),
-  )
-})
+        const reduced = finished(new ExplicitSearch(safetyModel(model), options))
+        // The limit does not apply to initial states.
+        if (reduced.distinct === whole.distinct || whole.depth === 1) return
+        const limited = finished(phased(model, { keepGoing: true, maxStates: reduced.distinct }))
+        const { advances: _, isFree: __, ...safety } = lengths(whole)
+        expect([limited.stopped, lengths(limited)]).toEqual(["max-states", expect.objectContaining(safety)])
+        expect(limited.verdict).not.toBe("holds")
+        kept++
+      }),
+      reaching(20, { kept: 4 }, () => ({ kept })),
+    )
+  },
+)
 
 it("a long safety phase gives turns to the liveness search, whose lasso ends the check", () => {
   const long = counters(2, 60)

@@ -121,9 +121,9 @@ const verdictsOf = (
 
 const orders = fc.constantFrom("bfs" as const, "bfs" as const, "bfs" as const, "dfs" as const)
 
-slow("liveness verdicts agree with brute force on random models, and every lasso is fair", () => {
+slow("liveness verdicts agree with brute force on random models, and every lasso is fair", async () => {
   const seen = { holds: 0, violated: 0, incomplete: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(liveDescription, orders, (description, order) => {
       const model = modelOf(description)
       const expected = naiveLiveness(model, { least: 2, most: MAX_STATES })
@@ -196,9 +196,9 @@ const together = (graphs: ReadonlyMap<number, Graph>): AnyModel => {
   })
 }
 
-it("liveness verdicts agree with brute force on disjoint unions of random graphs", () => {
+it("liveness verdicts agree with brute force on disjoint unions of random graphs", async () => {
   const seen = { holds: 0, violated: 0, incomplete: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(graph, { minLength: 1, maxLength: 10, size: "max" }),
       fc.boolean(),
@@ -219,9 +219,9 @@ it("liveness verdicts agree with brute force on disjoint unions of random graphs
   )
 })
 
-slow("walks report only fair lassos that no bound causes, and find most violations", () => {
+slow("walks report only fair lassos that no bound causes, and find most violations", async () => {
   const seen = { violated: 0, found: 0, holds: 0, incomplete: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(liveDescription, (described) => {
       const model = modelOf(described)
       const search = new WalkSearch(model, { walks: 30, depth: 30, keepGoing: true })
@@ -315,9 +315,9 @@ const groupedModel = ({ after, environment, groups, holds, steps }: Grouped, apa
   })
 }
 
-slow("fair groups agree with brute force, even where per-action fairness gives another verdict", () => {
+slow("fair groups agree with brute force, even where per-action fairness gives another verdict", async () => {
   const seen = { onlyTogether: 0, onlyApart: 0, unlikeLeadsTo: 0, unlikeEventuallyAlways: 0, violated: 0, walked: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(grouped, orders, (described, order) => {
       const model = groupedModel(described, false)
       const expected = naiveLiveness(model, { most: PLACES.length })!

@@ -30,9 +30,9 @@ const modelOf = (name: string, states: ReadonlyArray<number>, actions: ReadonlyA
 }
 
 describe("a refinement with liveness", () => {
-  it("is violated by a fair behaviour that is unfair to an abstract action, in agreement with brute force", () => {
+  it("is violated by a fair behaviour that is unfair to an abstract action, in agreement with brute force", async () => {
     const seen = { holds: 0, violated: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ fairness: fc.constantFrom("none", "weak", "strong"), steps: pairs(STATES) }), {
           minLength: 1,

@@ -43,10 +43,10 @@ const useFastClock = (): void => {
 const violationOf = (model: AnyModel, search: ExplicitSearch) =>
   replayed(model, finished(search).properties[0].trace!).violation?.property
 
-it("pauses while it shortens a lasso, and keeps the violation wherever it is stopped", () => {
+it("pauses while it shortens a lasso, and keeps the violation wherever it is stopped", async () => {
   useFastClock()
   const [searches, ends] = [vi.spyOn(FairComponents.prototype, "find"), vi.spyOn(FairComponents.prototype, "free")]
-  fc.assert(
+  await fc.assert(
     // With a long delay, the cycle lies beyond the states that the check after a stop always covers.
     fc.property(livelocks(fc.constantFrom(0, 300)), fc.nat(8), (model, slices) => {
       vi.clearAllMocks()
@@ -61,9 +61,9 @@ it("pauses while it shortens a lasso, and keeps the violation wherever it is sto
   )
 })
 
-it("does not shorten a lasso that it finds after the time is up", () => {
+it("does not shorten a lasso that it finds after the time is up", async () => {
   useFastClock()
-  fc.assert(
+  await fc.assert(
     fc.property(livelocks(fc.nat(20)), (model) => {
       const search = new ExplicitSearch(model)
       while (!search.isCheckingCycles) search.run(0)

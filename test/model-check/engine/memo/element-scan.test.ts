@@ -10,8 +10,8 @@ import { models, replay } from "../../../support/replay.ts"
 /** Sets an element's count. A high count widens the field of a bag's element, and so moves it. */
 const write = fc.record({ slot: fc.nat(1), element: fc.nat(60), count: fc.constantFrom(0, 1, 2, 70) })
 
-it("finds the fields that are not 0, while elements are discovered and their fields move", () => {
-  fc.assert(
+it("finds the fields that are not 0, while elements are discovered and their fields move", async () => {
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 100, size: "max" }), (writes) => {
       const layout = new Layout(slots({ sent: set(Schema.Int), flying: bag(Schema.Int) }), 0)
       const scans = layout.elementFields.map((fields) => new ElementScan(layout, fields))

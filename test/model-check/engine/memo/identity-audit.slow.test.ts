@@ -102,9 +102,9 @@ const outcomeOf = (checked: AnyModel, options: CheckOptions): string =>
     onFailure: ({ reason }) => reason._tag,
   })
 
-it("holds for random programs", () => {
+it("holds for random programs", async () => {
   const seen = { holds: 0, violated: 0, wronglyHolds: 0, wronglyViolated: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.shuffledSubarray(Object.keys(UPDATES), { minLength: 2, maxLength: 4 }),
       fc.constantFrom(...Object.keys(INVARIANTS)),
@@ -125,9 +125,9 @@ it("holds for random programs", () => {
   )
 })
 
-long("holds with auditAll for random programs that start after the first calls, or else a remark says so", () => {
+long("holds with auditAll for random programs that start after the first calls, or else a remark says so", async () => {
   const seen = { missed: 0, holds: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.shuffledSubarray(Object.keys(UPDATES), { minLength: 1, maxLength: 2 }),
       fc.constantFrom(...Object.keys(INVARIANTS)),

@@ -74,8 +74,8 @@ const naiveOrbits = (model: AnyModel): number => {
 }
 
 describe("with member trees, the search agrees with the naive twin", () => {
-  it("on counts and verdicts, with and without symmetry", () => {
-    fc.assert(
+  it("on counts and verdicts, with and without symmetry", async () => {
+    await fc.assert(
       fc.property(setsDescription, abandoning, fc.constantFrom(0, Infinity), (description, thresholds, slice) => {
         const model = setsModel(description, "safety")
         const twin = twinOf(model)
@@ -88,9 +88,9 @@ describe("with member trees, the search agrees with the naive twin", () => {
     )
   }, 7_200_000)
 
-  it("on liveness", () => {
+  it("on liveness", async () => {
     const seen = { holds: 0, violated: 0, incomplete: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(setsDescription, abandoning, (description, thresholds) => {
         const model = setsModel(description, "liveness")
         lower({})
@@ -111,11 +111,11 @@ describe("with member trees, the search agrees with the naive twin", () => {
     )
   }, 7_200_000)
 
-  it("after it resumes from a checkpoint", () => {
+  it("after it resumes from a checkpoint", async () => {
     const folder = fs.mkdtempSync(join(tmpdir(), "touchstone-members-"))
     const clear = () => fs.rmSync(folder, { recursive: true, force: true })
     onTestFinished(clear)
-    fc.assert(
+    await fc.assert(
       fc.property(setsDescription, abandoning, fc.integer({ min: 20, max: 80 }), (description, thresholds, percent) => {
         const [model, live] = [setsModel(description, "safety"), setsModel(description, "liveness")]
         const twin = twinOf(model)
@@ -146,12 +146,12 @@ describe("with member trees, the search agrees with the naive twin", () => {
   const threads = new Threads(1, undefined, new URL("fixtures/lowering-worker.ts", import.meta.url))
   afterAll(() => threads.end())
 
-  it("on two threads", () => {
+  it("on two threads", async () => {
     // Both threads must make the same calls, or they would take their models for different ones.
     vi.restoreAllMocks()
     const revisits = vi.spyOn(CallAuditor.prototype, "revisitOf")
     const module = new URL("random-sets.ts", import.meta.url).href
-    fc.assert(
+    await fc.assert(
       fc.property(setsDescription, fc.constantFrom(0, 32), (description, FEW_LONG_READS) => {
         const model = setsModel(description, "safety")
         const twin = twinOf(model)

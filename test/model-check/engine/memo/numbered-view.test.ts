@@ -60,8 +60,8 @@ const uses: ReadonlyArray<(view: any) => unknown> = [
   (view) => Object.setPrototypeOf(view, null),
 ]
 
-slow("returns and throws like a record view, after any sequence of operations", () => {
-  fc.assert(
+slow("returns and throws like a record view, after any sequence of operations", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...uses), { maxLength: 8 }), (some) => {
       const { copied, plain } = views()
       for (const use of some) expect(tried(use, copied)).toEqual(tried(use, plain))

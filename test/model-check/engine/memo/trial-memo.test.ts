@@ -59,10 +59,10 @@ const STATES = ["", "a", "b", "c", "ab", "ac", "bc", "abc"].flatMap((flags) =>
   [1, 2].map((count) => ({ flags: new Set(`xy${flags}`), counts: new Map([["a", count]]), queue: new Set<string>() }))
 )
 
-slow("finds a dependence that needs certain answers to look-ups, and one order", () => {
+slow("finds a dependence that needs certain answers to look-ups, and one order", async () => {
   const seen = { dependent: 0, independent: 0 }
   const conditions = fc.shuffledSubarray(Object.keys(CONDITIONS), { minLength: 1, maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(conditions, fc.constantFrom("prq", "qpr", "qrp", "rpq"), fc.boolean(), (names, order, isFirst) => {
       const isMet = (s: State) => names.every((name) => CONDITIONS[name](s))
       const isInOrder = (s: State) => [...s.queue].join("") === order

@@ -80,9 +80,9 @@ const description = fc.record({
   hasArgument: fc.boolean(),
 })
 
-it("rejects an action if and only if it is asymmetric in some reachable state, however few those are", () => {
+it("rejects an action if and only if it is asymmetric in some reachable state, however few those are", async () => {
   const seen = { rejected: 0, accepted: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(description, ({ hasArgument, parts, probes, size, target }) => {
       const P: Names = symmetric(names("p", parts.length > 1 ? Math.min(size, 4) : size))
       const { action, model } = variables({

@@ -74,9 +74,9 @@ const canonical = (s: any, list: ReadonlyArray<string>, all: ReadonlyArray<strin
     return JSON.stringify([local, s.left])
   }).toSorted()[0]
 
-it("accepts symmetric systems with partitions and fault groups, and explores exactly one state per orbit", () => {
+it("accepts symmetric systems with partitions and fault groups, and explores exactly one state per orbit", async () => {
   const first = { nodes: ["n1", "n2", "n3"], order: ["n1", "n2", "n3", "hub"], partitions: 1, rack: undefined }
-  fc.assert(
+  await fc.assert(
     fc.property(description, (description) => {
       const model = modelOf(description)
       const states: Array<unknown> = []

@@ -23,8 +23,8 @@ const state = fc.record({
   told: fc.array(fc.tuple(fc.nat(2), fc.nat(2)), { maxLength: 2 }),
 })
 
-it("gives all permutations of a state one fingerprint, regardless of cache contents and layout", () => {
-  fc.assert(
+it("gives all permutations of a state one fingerprint, regardless of cache contents and layout", async () => {
+  await fc.assert(
     fc.property(fc.array(state, { minLength: 1, maxLength: 20 }), (states) => {
       const layout = new Layout(
         slots({

@@ -87,81 +87,85 @@ const description = fc.record({
   mistake: fc.constantFrom("copies", "compares", "looks up", undefined, undefined, undefined),
 })
 
-slow("explores one state per class of renumberings, and rejects functions that mix the numbers of two owners", () => {
-  const seen = { owned: 0, rejected: 0 }
-  fc.assert(
-    fc.property(description, ({ isOwned, kind, mistake, other, store }) => {
-      const rival = (c: string) => C.find((one) => one !== c) as string
-      const scale = (s: unknown, c: string) =>
-        numbersIn(s).filter(([owner]) => !isOwned || owner === c).map(([, holder, key]): number => holder[key])
-      const stores = [...new Set([store, ...other === undefined || !isOwned ? [] : [other]])]
-      const unviewed: AnyModel = model({
-        name: "clients",
-        initial,
-        actions: {
-          next: action({ c: C }, (s, { c }) => {
-            const numbers = scale(s, c)
-            const id = Math.max(...numbers) + 1
-            return (kind === "order" || id - Math.min(...numbers) < 2 || !isOwned && new Set(numbers).size === 2 &&
-                s.id[c] === Math.min(...numbers)) && { id: { [c]: kind === "order" ? id : s.id[c] + 1 } }
-          }),
-          ...Object.fromEntries(stores.flatMap((name) => {
-            const { drop, has, put } = STORES[name] as (typeof STORES)["sent"]
-            const idOf = (s: State, c: string, isWrong: boolean): number => s.id[isWrong ? rival(c) : c]
-            return [
-              [`put ${name}`, action({ c: C }, (s, { c }) => put(s, c, idOf(s, c, mistake === "copies")) as {})],
-              [
-                `drop ${name}`,
-                action({ c: C }, (s, { c }) => !has(s, c, idOf(s, c, mistake === "looks up")) && drop(s, c)),
-              ],
-            ]
-          })),
-        },
-        properties: {
-          level: always((s) => mistake !== "compares" || s.id["c1"] <= s.id["c2"]),
-        },
-      })
-      const viewed = view(unviewed, { [kind]: ["id"], ...isOwned && { per } })
-      const explore = () => {
-        const search = new ExplicitSearch(viewed, { keepGoing: true, maxStates: 2_000 })
-        while (!search.run(60_000));
-        return search.report()
-      }
-      if (isOwned && mistake !== undefined) {
-        // oxlint-disable-next-line vitest/no-conditional-expect -- `seen` shows that both cases are reached
-        expect(explore).toThrow(UnsoundView)
-        seen.rejected++
-        return
-      }
-      const lowered = (state: State): State => {
-        const copy = JSON.parse(JSON.stringify(plain(state)))
-        const images = numbersIn(copy).map(([owner, holder, key]) => {
-          const all = [...new Set(scale(copy, owner))]
-          const image = kind === "order"
-            ? all.filter((one) => one <= holder[key]).length
-            : holder[key] - Math.min(...all)
-          return [holder, key, image] as const
+slow(
+  "explores one state per class of renumberings, and rejects functions that mix the numbers of two owners",
+  async () => {
+    const seen = { owned: 0, rejected: 0 }
+    await fc.assert(
+      fc.property(description, ({ isOwned, kind, mistake, other, store }) => {
+        const rival = (c: string) => C.find((one) => one !== c) as string
+        const scale = (s: unknown, c: string) =>
+          numbersIn(s).filter(([owner]) => !isOwned || owner === c).map(([, holder, key]): number => holder[key])
+        const stores = [...new Set([store, ...other === undefined || !isOwned ? [] : [other]])]
+        const unviewed: AnyModel = model({
+          name: "clients",
+          initial,
+          actions: {
+            next: action({ c: C }, (s, { c }) => {
+              const numbers = scale(s, c)
+              const id = Math.max(...numbers) + 1
+              return (kind === "order" || id - Math.min(...numbers) < 2 || !isOwned && new Set(numbers).size === 2 &&
+                  s.id[c] === Math.min(...numbers)) && { id: { [c]: kind === "order" ? id : s.id[c] + 1 } }
+            }),
+            ...Object.fromEntries(stores.flatMap((name) => {
+              const { drop, has, put } = STORES[name] as (typeof STORES)["sent"]
+              const idOf = (s: State, c: string, isWrong: boolean): number => s.id[isWrong ? rival(c) : c]
+              return [
+                [`put ${name}`, action({ c: C }, (s, { c }) => put(s, c, idOf(s, c, mistake === "copies")) as {})],
+                [
+                  `drop ${name}`,
+                  action({ c: C }, (s, { c }) => !has(s, c, idOf(s, c, mistake === "looks up")) && drop(s, c)),
+                ],
+              ]
+            })),
+          },
+          properties: {
+            level: always((s) => mistake !== "compares" || s.id["c1"] <= s.id["c2"]),
+          },
         })
-        for (const [holder, key, image] of images) holder[key] = image
-        return naiveState(unviewed, copy)
-      }
-      // An initial state is explored as it is given.
-      const states = new Map(naiveInitial(unviewed).map((state) => [text(state), state]))
-      let generated = 1
-      for (const state of states.values()) {
-        for (const step of naiveSteps(unviewed, state)) {
-          const next = lowered(step.state)
-          states.set(text(next), next)
-          generated++
+        const viewed = view(unviewed, { [kind]: ["id"], ...isOwned && { per } })
+        const explore = () => {
+          const search = new ExplicitSearch(viewed, { keepGoing: true, maxStates: 2_000 })
+          while (!search.run(60_000));
+          return search.report()
         }
-        fc.pre(states.size < 400)
-      }
-      expect(explore()).toMatchObject({ distinct: states.size, generated })
-      if (isOwned) seen.owned++
-    }),
-    reaching(48, { owned: 2, rejected: 2 }, () => seen),
-  )
-}, 7_200_000)
+        if (isOwned && mistake !== undefined) {
+          // oxlint-disable-next-line vitest/no-conditional-expect -- `seen` shows that both cases are reached
+          expect(explore).toThrow(UnsoundView)
+          seen.rejected++
+          return
+        }
+        const lowered = (state: State): State => {
+          const copy = JSON.parse(JSON.stringify(plain(state)))
+          const images = numbersIn(copy).map(([owner, holder, key]) => {
+            const all = [...new Set(scale(copy, owner))]
+            const image = kind === "order"
+              ? all.filter((one) => one <= holder[key]).length
+              : holder[key] - Math.min(...all)
+            return [holder, key, image] as const
+          })
+          for (const [holder, key, image] of images) holder[key] = image
+          return naiveState(unviewed, copy)
+        }
+        // An initial state is explored as it is given.
+        const states = new Map(naiveInitial(unviewed).map((state) => [text(state), state]))
+        let generated = 1
+        for (const state of states.values()) {
+          for (const step of naiveSteps(unviewed, state)) {
+            const next = lowered(step.state)
+            states.set(text(next), next)
+            generated++
+          }
+          fc.pre(states.size < 400)
+        }
+        expect(explore()).toMatchObject({ distinct: states.size, generated })
+        if (isOwned) seen.owned++
+      }),
+      reaching(48, { owned: 2, rejected: 2 }, () => seen),
+    )
+  },
+  7_200_000,
+)
 
 const count = action({ c: C }, (s, { c }) => ({ id: { [c]: s.id[c] + 1 } }))
 const counting = model({ name: "counting", initial, actions: { count } })

@@ -37,7 +37,7 @@ const graphOrbits = (count: number, seed: number): (edges: ReadonlyArray<Edge>) 
   }
 }
 
-it("gives one fingerprint to all namings of a graph whose nodes have equal degrees", () => {
+it("gives one fingerprint to all namings of a graph whose nodes have equal degrees", async () => {
   const graphs = fc.integer({ min: 4, max: 10 }).chain((count) => {
     const order = fc.shuffledSubarray([...Array(count).keys()], { minLength: count })
     return fc.record({
@@ -46,7 +46,7 @@ it("gives one fingerprint to all namings of a graph whose nodes have equal degre
       namings: fc.array(order, { minLength: 4, maxLength: 4 }),
     })
   })
-  fc.assert(
+  await fc.assert(
     fc.property(graphs, fc.nat(1_000), ({ isUndirected, namings, successors }, seed) => {
       const arcs = successors.flatMap((next) => next.map((to, from): Edge => [from, to]))
       const edges = isUndirected ? [...arcs, ...arcs.map(([from, to]): Edge => [to, from])] : arcs
@@ -121,8 +121,8 @@ const naiveOrbits = (model: AnyModel, groups: ReadonlyArray<ReadonlyArray<string
   return count
 }
 
-slow("agrees with the naive twin on random models with pairs of names, for any seed", () => {
-  fc.assert(
+slow("agrees with the naive twin on random models with pairs of names, for any seed", async () => {
+  await fc.assert(
     fc.property(pointers, (description) => {
       const groups = description.sizes.filter((size) => size > 0).map((size, at) => symmetric(names("ab"[at], size)))
       const model = pointerModel(description, groups[0], groups.at(-1)!)

@@ -64,8 +64,8 @@ it.each(["array", ...slowRows(["list"] as const)] as const)(
   },
 )
 
-slow("resumes runs as if it had made them from the start: random models", () => {
-  fc.assert(
+slow("resumes runs as if it had made them from the start: random models", async () => {
+  await fc.assert(
     fc.property(fc.oneof(symmetricDescription, nearlySymmetricDescription), (description) => {
       const model = symmetricModel(description)
       expect(runsOf(model, true).runs).toEqual(runsOf(model, false).runs)

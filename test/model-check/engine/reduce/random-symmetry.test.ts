@@ -15,8 +15,8 @@ import { slow } from "../../../support/slow.ts"
 
 const order = fc.constantFrom("bfs" as const, "bfs" as const, "dfs" as const)
 
-slow("agrees with brute force on symmetric models, with one state per orbit", () => {
-  fc.assert(
+slow("agrees with brute force on symmetric models, with one state per orbit", async () => {
+  await fc.assert(
     fc.property(symmetricDescription, order, (description, order) => {
       const rejected = isRejected(symmetricModel(description), processesOf(description), order)
       fc.pre(rejected !== undefined)
@@ -34,9 +34,9 @@ const isPlainlySpecial = ({ rules, starts }: Description): boolean =>
     ["first", "last"].includes(effect.who)
   )
 
-it("rejects models that single out a name, unless that makes no difference", () => {
+it("rejects models that single out a name, unless that makes no difference", async () => {
   let rejected = 0
-  fc.assert(
+  await fc.assert(
     fc.property(nearlySymmetricDescription, order, (description, order) => {
       const isOdd = isRejected(symmetricModel(description), processesOf(description), order)
       fc.pre(isOdd !== undefined)
@@ -47,8 +47,8 @@ it("rejects models that single out a name, unless that makes no difference", () 
   )
 }, 7_200_000)
 
-slow("rejects parameters over the members of a set exactly if they single out a name", () => {
-  fc.assert(
+slow("rejects parameters over the members of a set exactly if they single out a name", async () => {
+  await fc.assert(
     fc.property(overMembersDescription, order, (description, order) => {
       const rejected = isRejected(symmetricModel(description), processesOf(description), order)
       fc.pre(rejected !== undefined)

@@ -51,9 +51,9 @@ const explored = (model: AnyModel, options: SearchOptions) => {
 
 it(
   "agrees with the full search on systems of identical processes, or rejects them, for any network and faults",
-  () => {
+  async () => {
     let counted = 0
-    fc.assert(
+    await fc.assert(
       fc.property(systemDescription, (description) => {
         const model = symmetricSystem(description)
         const whole = explored(model, { symmetry: false })

@@ -185,9 +185,9 @@ const description = fc.record({
   k: fc.integer({ min: 2, max: 9 }),
 })
 
-slow("never lets a random view hide a shallow violation, and never rejects a sound one", () => {
+slow("never lets a random view hide a shallow violation, and never rejects a sound one", async () => {
   const seen = { rejected: 0, sound: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(description, ({ bad, k, kind, rules }) => {
       const successor = (s: Pair, { effect, guard }: (typeof rules)[number]) =>
         (GUARDS[guard] as Piece<boolean>)[0](s, k) && EFFECTS[effect][0](s)

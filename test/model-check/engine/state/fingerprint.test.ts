@@ -18,13 +18,13 @@ describe("the keys of fingerprints", () => {
     }
   })
 
-  it("differ with the seed, the variable and the value", () => {
+  it("differ with the seed, the variable and the value", async () => {
     const one = fc.tuple(
       fc.nat(3),
       fc.array(fc.constantFrom("a", "b", "a.b", 1), { maxLength: 3 }),
       fc.constantFrom("s1:a", "n1;"),
     )
-    fc.assert(fc.property(one, one, ([seed, path, value], other) => {
+    await fc.assert(fc.property(one, one, ([seed, path, value], other) => {
       const same = encode([seed, path, value]) === encode(other)
       expect(encode(key(seed, path, value)) === encode(key(...other))).toBe(same)
     }))

@@ -31,7 +31,7 @@ const current = (layout: Layout, { current: { count, words }, stride }: PagedFro
   })
 
 describe("the frontier", () => {
-  it("is a queue of pages, or a stack of states, takes several at once, and keeps them through relocations", () => {
+  it("is a queue of pages, or a stack of states, takes several at once, and keeps them through relocations", async () => {
     const operation = fc.oneof(
       {
         weight: 5,
@@ -43,7 +43,7 @@ describe("the frontier", () => {
         arbitrary: fc.record({ kind: fc.constant("element" as const), count: fc.integer({ min: 1, max: 40 }) }),
       },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("bfs", "dfs"), fc.array(operation, { maxLength: 30 }), (order, operations) => {
         const of = layout()
         const frontier = new PagedFrontier(of, order)

@@ -12,8 +12,8 @@ const all = slots({ n: Schema.Int, any: Schema.Unknown, sent: set(Schema.Unknown
 const [n, any, sent] = [0, 1, 2]
 
 describe("an interner", () => {
-  it("numbers distinct values consecutively from 0 in each slot", () => {
-    fc.assert(
+  it("numbers distinct values consecutively from 0 in each slot", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.constantFrom(any, sent), fc.jsonValue())), (values) => {
         const interner = new LocalInterner(all, new Memory())
         const known = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()]

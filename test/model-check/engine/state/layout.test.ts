@@ -53,8 +53,8 @@ const valueOf = (slot: string, of: unknown): unknown => {
 }
 
 describe("the layout", () => {
-  slow("keeps every field's value when fields are added, widen and move", () => {
-    fc.assert(
+  slow("keeps every field's value when fields are added, widen and move", async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), fc.nat(), (operations, seed) => {
         const layout = new Layout(slots(variables), seed)
         let words = new Int32Array(layout.stride)
@@ -132,7 +132,7 @@ describe("the layout", () => {
     expect(fingerprints(true)).toEqual(fingerprints(false))
   })
 
-  it("gives a state the same fingerprint in any discovery order", () => {
+  it("gives a state the same fingerprint in any discovery order", async () => {
     const fingerprint = (elements: ReadonlyArray<number>): ReadonlyArray<number> => {
       const layout = new Layout(slots({ n: Schema.Int, seen: set(Schema.Int) }), 0)
       const fields = new Map(elements.map((element) => [element, layout.element(1, element)]))
@@ -146,7 +146,7 @@ describe("the layout", () => {
       return [...out]
     }
     const usual = fingerprint([3, 7])
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...range(0, 60)], { minLength: 61 }), (elements) => {
         expect(fingerprint(elements)).toEqual(usual)
       }),

@@ -59,8 +59,8 @@ const many = (count: number, of: (index: number) => Fingerprint): ReadonlyArray<
 const mixed = (index: number): number => Math.imul(index, 0x9e3779b1) ^ (index >>> 3)
 
 describe("a set of fingerprints", () => {
-  it("agrees with a Map", () => {
-    fc.assert(fc.property(fingerprints, fc.integer({ min: 1, max: 40 }), fc.boolean(), (some, size, numbered) => {
+  it("agrees with a Map", async () => {
+    await fc.assert(fc.property(fingerprints, fc.integer({ min: 1, max: 40 }), fc.boolean(), (some, size, numbered) => {
       const set = new FingerprintSet(new Memory(), numbered)
       const found = insert(set, [...some, ...some], size)
       // (0, 0) is stored as (0, 1).
@@ -161,9 +161,9 @@ describe("an exact set", () => {
       return batch.found[0]
     })
 
-  it("distinguishes states despite fingerprint collisions, and survives relocations", () => {
+  it("distinguishes states despite fingerprint collisions, and survives relocations", async () => {
     const pair = fc.tuple(fc.nat(40), fc.nat(40))
-    fc.assert(fc.property(fc.array(pair, { maxLength: 200 }), (pairs) => {
+    await fc.assert(fc.property(fc.array(pair, { maxLength: 200 }), (pairs) => {
       const of = layout()
       const set = new ExactSet(of)
       expect(insertPairs(of, set, [...pairs, ...pairs])).toEqual(expected([...pairs, ...pairs], true))

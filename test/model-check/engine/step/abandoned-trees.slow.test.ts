@@ -70,9 +70,9 @@ it.each([
   { kind: "symmetric models", all: modelsOf(symmetricDescription, symmetricModel), runs: 30 },
   { kind: "graphs with liveness properties", all: paintedGraphs, runs: 30 },
   { kind: "systems with liveness properties", all: liveSystems, runs: 12 },
-])("abandoning trees at random moments changes no result, in random $kind", ({ all, runs }) => {
+])("abandoning trees at random moments changes no result, in random $kind", async ({ all, runs }) => {
   let total = 0
-  fc.assert(
+  await fc.assert(
     fc.property(all, fc.integer({ min: 2, max: 40 }), fc.constantFrom("bfs", "dfs"), (model, period, order) => {
       const explored = (options: SearchOptions) => outcome(new ExplicitSearch(model, { keepGoing: true, ...options }))
       // A direct call finds successors in another order than a table, so only complete levels can be compared.

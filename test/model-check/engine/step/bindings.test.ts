@@ -13,8 +13,8 @@ const { each } = variables(domains)
 /** Elements to discover in one of the sets. */
 const seen = fc.array(fc.tuple(fc.constantFrom("low" as const, "high" as const), fc.nat(9)), { maxLength: 12 })
 
-it("binds each combination of arguments once, however late an element is discovered", () => {
-  fc.assert(
+it("binds each combination of arguments once, however late an element is discovered", async () => {
+  await fc.assert(
     fc.property(seen, seen, (before, after) => {
       const layout = new Layout(slots(domains), 0)
       const discover = ([slot, element]: readonly ["low" | "high", number]) =>

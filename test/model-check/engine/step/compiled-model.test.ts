@@ -18,8 +18,8 @@ describe("a compiled model", () => {
   it.each(slowRows([
     { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
     { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-  ]))("finds the same states and steps as the naive twin in random $what", ({ described }) => {
-    fc.assert(
+  ]))("finds the same states and steps as the naive twin in random $what", async ({ described }) => {
+    await fc.assert(
       fc.property(described, (modelOf) => {
         const model = modelOf()
         const twin = naiveTwin(model, { maxStates: MAX_STATES })

@@ -19,8 +19,8 @@ const operations = fc.array(
   { maxLength: 40 },
 )
 
-it.each(["set", "bag"] as const)("selects the instances whose element of a %s is present", (kind) => {
-  fc.assert(
+it.each(["set", "bag"] as const)("selects the instances whose element of a %s is present", async (kind) => {
+  await fc.assert(
     fc.property(operations, (steps) => {
       const layout = new Layout(slots({ n: Schema.Int, sent: kind === "set" ? set(Schema.Int) : bag(Schema.Int) }), 0)
       const gates = new Gates(layout)

@@ -5,8 +5,8 @@ import { gathered, gatherer, runsOf } from "../../../../model-check/engine/step/
 import { range } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
 
-it("gathers different values of some fields into different numbers", () => {
-  fc.assert(
+it("gathers different values of some fields into different numbers", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 64 }), { minLength: 1, maxLength: 30 }),
       fc.array(fc.array(fc.nat(29), { maxLength: 12 }), { maxLength: 5 }),

@@ -151,9 +151,9 @@ slowGroup("on random actions", () => {
   /** Small trees are abandoned, so that groups are also evaluated directly. */
   const thresholds = fc.record({ FEW_BYTES: fc.constantFrom(600, 2 ** 20), SMALLEST_GROUP: fc.constantFrom(2, 4) })
 
-  it("groups agree with the naive twin", () => {
+  it("groups agree with the naive twin", async () => {
     let large = 0
-    fc.assert(
+    await fc.assert(
       fc.property(description, choices, thresholds, (description, choices, drawn) => {
         use(drawn)
         const size = agree(modelOf({ ...description, isFailing: false }), choices, 60)
@@ -165,10 +165,10 @@ slowGroup("on random actions", () => {
     )
   }, 7_200_000)
 
-  it("groups change neither a report nor an error, and save calls", () => {
+  it("groups change neither a report nor an error, and save calls", async () => {
     let saved = 0
     let failed = 0
-    fc.assert(
+    await fc.assert(
       fc.property(description, thresholds, fc.constantFrom(0, Infinity), (description, drawn, slice) => {
         use(drawn)
         const grouped = searched(modelOf(description), true, slice)

@@ -8,8 +8,8 @@ import { encode } from "../../../../src/model/values/encoding.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
 
 describe("a look-up table", () => {
-  it("has a cell of its own for each combination of values", () => {
-    fc.assert(
+  it("has a cell of its own for each combination of values", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 30 }),
         fc.infiniteStream(fc.nat()),

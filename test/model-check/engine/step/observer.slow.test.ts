@@ -46,9 +46,9 @@ describe("an observer", () => {
   it.each([
     { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
     { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-  ])("receives all states and steps of random $what, for the state graph and its properties", ({ described }) => {
+  ])("receives all states and steps of random $what, for the state graph and its properties", async ({ described }) => {
     let violated = 0
-    fc.assert(
+    await fc.assert(
       fc.property(described, (modelOf) => {
         const { constraint: _, ...model } = modelOf()
         fc.pre(naiveTwin(model, { maxStates: MAX_STATES }).distinct <= MAX_STATES)

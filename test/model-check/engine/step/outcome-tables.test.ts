@@ -17,10 +17,10 @@ const narrow = (bits: number): void => lower({ WORD_BITS: 8, INTERNED_BITS: 1, C
 it.each([
   { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
   ...slowRows([{ what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) }]),
-])("learns outcomes of random $what, and returns only correct ones", ({ described }) => {
+])("learns outcomes of random $what, and returns only correct ones", async ({ described }) => {
   let known = 0
   const numbers = fc.array(fc.nat(), { minLength: 20, maxLength: 60, size: "max" })
-  fc.assert(
+  await fc.assert(
     fc.property(
       described,
       numbers,

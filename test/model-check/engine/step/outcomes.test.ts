@@ -3,10 +3,10 @@ import { expect, it } from "vitest"
 import { Memory } from "../../../../model-check/engine/memory.ts"
 import { Outcomes, Writes } from "../../../../model-check/engine/step/outcomes.ts"
 
-it("numbers outcomes from 1 by their writes and fault flag, regardless of write order", () => {
+it("numbers outcomes from 1 by their writes and fault flag, regardless of write order", async () => {
   const step = new Writes()
   const writes = fc.uniqueArray(fc.tuple(fc.nat(30), fc.nat(5)), { selector: ([field]) => field, maxLength: 12 })
-  fc.assert(fc.property(fc.array(fc.tuple(writes, fc.boolean()), { minLength: 1, maxLength: 200 }), (all) => {
+  await fc.assert(fc.property(fc.array(fc.tuple(writes, fc.boolean()), { minLength: 1, maxLength: 200 }), (all) => {
     const outcomes = new Outcomes(new Memory())
     const known = new Map<string, number>()
     for (const [some, isFault] of all) {

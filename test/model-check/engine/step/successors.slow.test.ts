@@ -25,10 +25,10 @@ const narrow = (bits: number, bytes: number, states: number): void =>
 it.each([
   { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
   { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-])("lists all steps from a state of random $what, with the fingerprints of their targets", ({ described }) => {
+])("lists all steps from a state of random $what, with the fingerprints of their targets", async ({ described }) => {
   const numbers = fc.array(fc.nat(), { minLength: 20, maxLength: 120, size: "max" })
   let listed = 0
-  fc.assert(
+  await fc.assert(
     fc.property(
       described,
       numbers,

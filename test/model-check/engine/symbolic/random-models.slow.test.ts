@@ -5,11 +5,11 @@ import { agree, anyModel, limits, Reached, SOURCES } from "./agreement.ts"
 
 const KINDS = ["always", "step", "reachable", "deadlockFree", "refines"]
 
-it("agrees with explicit search in verdicts, trace lengths and counts on random models and systems", () => {
+it("agrees with explicit search in verdicts, trace lengths and counts on random models and systems", async () => {
   const reached = new Reached()
   const cases = [...KINDS.flatMap((kind) => [`${kind} holds`, `${kind} violated`]), "long traces", "over 20 states"]
   const wanted = [...cases, "stuttering", "errors", "memory", "outside", "max-states"]
-  fc.assert(
+  await fc.assert(
     fc.property(anyModel, limits, ({ modelOf, what }, limits) => {
       fc.pre(agree(modelOf(), limits, 200, reached))
       reached.add(what)

@@ -68,13 +68,13 @@ it("stops at an action whose tree was abandoned, and leaves a property with such
 
 it(
   "agrees with explicit search under random thresholds, although garbage is collected at every pause",
-  () => {
+  async () => {
     vi.spyOn(Diagrams.prototype, "isCrowded", "get").mockReturnValue(true)
     const relevel = vi.spyOn(Diagrams.prototype, "relevel")
     const retry = vi.spyOn(Examiner.prototype, "retry")
     const reached = new Reached()
     const wanted = ["collections", "relayouts", "inserted levels", "retries", "long traces", "over 20 states"]
-    fc.assert(
+    await fc.assert(
       fc.property(anyModel, limits, thresholds, ({ modelOf, what }, limits, thresholds) => {
         lower({ ...thresholds, ...KEEP_TREES })
         fc.pre(agree(modelOf(), limits, 60, reached))

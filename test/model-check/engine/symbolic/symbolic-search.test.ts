@@ -203,12 +203,12 @@ describe("errors", () => {
     )
   })
 
-  it("never come from a combination of values that no reachable state has", () => {
+  it("never come from a combination of values that no reachable state has", async () => {
     const keys = names("x", 5)
     const { action, always, model, step } = variables({ x: record(keys, range(0, 2)) })
     type Values = { readonly [key: string]: number }
     let sparse = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(), { minLength: 3, maxLength: 6 }), (seeds) => {
         /** Reads three variables, each chosen by the values read before, and reports them. */
         const probe = (x: Values, seed: number, onRead: (read: Values) => void): number => {

@@ -17,7 +17,7 @@ const keeping = (model: AnyModel, kept: ReadonlyArray<string>): AnyModel => ({
   properties: Object.fromEntries(kept.map((name) => [name, model.properties[name]])),
 })
 
-it("exits with 0 after an exhaustive search only if every property is decided, or named as undecided", () => {
+it("exits with 0 after an exhaustive search only if every property is decided, or named as undecided", async () => {
   const LIVENESS = ["happens", "settles"]
   const seen = { named: 0, unnamed: 0 }
   const choices = fc.record({
@@ -25,7 +25,7 @@ it("exits with 0 after an exhaustive search only if every property is decided, o
     named: fc.subarray(LIVENESS),
     violated: fc.nat(7),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(smallGraphs, choices, (graph, { kept, named, violated }) => {
       const model = keeping(graph, kept)
       const [property, undecided] = [kept[violated], named.filter((name) => kept.includes(name))]
@@ -86,11 +86,11 @@ const switches = (size: number, hasConstraint: boolean): AnyModel => {
   })
 }
 
-it("decides the cheap properties and counts the steps, long before an expensive property exhausts its budget", () => {
+it("decides the cheap properties and counts the steps, long before an expensive property exhausts its budget", async () => {
   const CHEAP = ["typed", "staysOn", "ends", "allOn", "someOff"]
   const orders = fc.constantFrom("bounded", "grows", "toggles")
     .chain((expensive) => fc.shuffledSubarray([...CHEAP, expensive], { minLength: CHEAP.length + 1 }))
-  fc.assert(
+  await fc.assert(
     fc.property(orders, fc.integer({ min: 20, max: 24 }), fc.boolean(), (order, size, hasConstraint) => {
       const search = new SymbolicSearch(keeping(switches(size, hasConstraint), order), { keepGoing: true })
       const open = () => search.report().properties.filter(({ verdict }) => verdict === "incomplete")

@@ -47,8 +47,8 @@ it.each(
   slowRows(everyKind({ graphs: 80, models: 10, "symmetric models": 10 })),
 )(
   "gives the same results with 1, 2 and 3 threads on $runs random $kind",
-  ({ described, kind, runs }) => {
-    fc.assert(
+  async ({ described, kind, runs }) => {
+    await fc.assert(
       fc.property(
         described,
         options,
@@ -105,9 +105,9 @@ const RUNS = { grids: 30, graphs: 4, models: 4, "models of rich values": 1, "sym
 
 it.each(slowRows(everyKind(RUNS)))(
   "reports the same shortest counterexamples with 1, 2 and 3 threads, in $runs random $kind",
-  ({ described, kind, runs }) => {
+  async ({ described, kind, runs }) => {
     let chosen = 0
-    fc.assert(
+    await fc.assert(
       fc.property(described, options, fc.constantFrom(0, 0, 3), (described, given, alone) => {
         const options = { ...given, keepGoing: false, symmetry: false }
         const source = { kind, described }

@@ -26,8 +26,12 @@ it.each<readonly [string, () => unknown]>([
 })
 
 it("ignores fixed dates, and internal calls by Effect and Touchstone", () => {
-  const load =
-    () => [new Date(0), Schema.Struct({}), TwoPhase({ rms: 1 }), Effect.runSync(Effect.withSpan(Effect.void, "a"))]
+  const load = () => [
+    new Date(0),
+    Schema.Struct({}),
+    TwoPhase({ rms: 1 }),
+    Effect.runSync(Effect.withSpan(Effect.void, "a")),
+  ]
   expect(noticed(load)).toBeUndefined()
 })
 

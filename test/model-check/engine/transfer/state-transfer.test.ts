@@ -11,12 +11,15 @@ import { replay } from "../../../support/replay.ts"
 const { model } = variables({ n: Schema.Int, flag: Schema.Boolean, seen: set(Schema.Int), tokens: bag(Schema.Int) })
 
 const states = fc.array(
-  fc.record({
-    n: fc.nat(20),
-    flag: fc.boolean(),
-    seen: fc.uniqueArray(fc.nat(40), { maxLength: 12 }),
-    tokens: fc.array(fc.nat(2), { maxLength: 20, size: "max" }),
-  }, { noNullPrototype: true }),
+  fc.record(
+    {
+      n: fc.nat(20),
+      flag: fc.boolean(),
+      seen: fc.uniqueArray(fc.nat(40), { maxLength: 12 }),
+      tokens: fc.array(fc.nat(2), { maxLength: 20, size: "max" }),
+    },
+    { noNullPrototype: true },
+  ),
   { minLength: 1, maxLength: 6 },
 )
 
@@ -38,8 +41,8 @@ const thread = (initial: typeof states extends fc.Arbitrary<infer A> ? A : never
   return { layout, frontier, contents }
 }
 
-it("preserves states between threads that have discovered other values and elements, in another order", () => {
-  fc.assert(
+it("preserves states between threads that have discovered other values and elements, in another order", async () => {
+  await fc.assert(
     fc.property(states, states, (sent, own) => {
       const [sender, receiver] = [thread(sent), thread(own)]
       const expected = [...receiver.contents(), ...sender.contents()]

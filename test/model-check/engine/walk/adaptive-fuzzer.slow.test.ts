@@ -24,10 +24,10 @@ const walksOf = ({ depth, generated, properties, remarks, walks }: Report) => ({
   walks,
 })
 
-it("the direct walks of the default fuzzer agree with the naive twin on random systems", () => {
+it("the direct walks of the default fuzzer agree with the naive twin on random systems", async () => {
   const seen = { direct: 0, violations: 0 }
   const names = fc.subarray(["agree", "keeps", "lossless"], { minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(systemDescription, names, (description, chosen) => {
       const whole = randomSystem(description)
       const model = { ...whole, properties: Object.fromEntries(chosen.map((name) => [name, whole.properties[name]])) }

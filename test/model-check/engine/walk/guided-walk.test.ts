@@ -17,9 +17,9 @@ const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })
 describe("a guided walk", () => {
   it.each([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]])(
     "of %s is reproduced by its segments",
-    (_, described) => {
+    async (_, described) => {
       let resumed = 0
-      fc.assert(
+      await fc.assert(
         fc.property(described, many, (model, choices) => {
           const [walk, again] = [guidedWalks(model), walks(model)]
           for (const segment of choices) {
@@ -41,7 +41,7 @@ describe("a guided walk", () => {
     },
   )
 
-  slow("with slow instances is reproduced by its segments, whose seeds encode the slowness", () => {
+  slow("with slow instances is reproduced by its segments, whose seeds encode the slowness", async () => {
     let slow = 0
     const isReproduced = fc.property(systemDescription.map(randomSystem), many, (model, choices) => {
       const [walk, again] = [guidedWalks(model, { slows: true }), walks(model)]
@@ -51,14 +51,14 @@ describe("a guided walk", () => {
         if (segments.some(([seed = 0]) => seed >= 2 ** 32)) slow++
       }
     })
-    fc.assert(isReproduced, reaching(30, { slow: 10 }, () => ({ slow })))
+    await fc.assert(isReproduced, reaching(30, { slow: 10 }, () => ({ slow })))
   })
 
   it.each(
     slowRows([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]]),
   )(
     "in bursts of %s is reproduced by its segments, even if they are read after later walks",
-    (_, described) => {
+    async (_, described) => {
       const seen = ({ length, reached, trace, violation }: Walk) => [length, reached, encode(trace), violation]
       const isReproduced = fc.property(described, many, (model, choices) => {
         const [walk, again] = [guidedWalks(model, { bursts: true }), walks(model)]
@@ -67,7 +67,7 @@ describe("a guided walk", () => {
           expect(seen(again(...walked.segments))).toEqual(seen(walked))
         }
       })
-      fc.assert(isReproduced, { numRuns: models(50), ...replay })
+      await fc.assert(isReproduced, { numRuns: models(50), ...replay })
     },
   )
 

@@ -79,9 +79,9 @@ describe("bounded liveness", () => {
     expect(resultOf(viewed)).toMatchObject({ verdict: "violated", trace: { loop: 0, steps: [{}, { action: "up" }] } })
   })
 
-  slow("agrees with the exhaustive search on random systems", () => {
+  slow("agrees with the exhaustive search on random systems", async () => {
     const seen = { holds: 0, incomplete: 0, violated: 0, found: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(liveSystem, (described) => {
         const made = system<any, any, any, any, any>(definitionOf(described))
         const { always: _, deadlockFree: __, refines: ___, ...liveness } = propertiesOf(described, made)

@@ -151,9 +151,9 @@ it("a direct walk shows an update function the state before its step, and passes
   expect({ ...scheduler.direct.state.view }).toEqual({ x: 4, y: 3 })
 })
 
-slow("a direct walk of a random model has the states and verdicts of the compiled model", () => {
+slow("a direct walk of a random model has the states and verdicts of the compiled model", async () => {
   const seen = { steps: 0, violations: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(soundDescription, fc.nat(), (description, seed) => {
       const whole = randomModel(description)
       const properties = Object.entries(whole.properties)

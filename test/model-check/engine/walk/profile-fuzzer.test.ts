@@ -14,10 +14,10 @@ import { slow } from "../../../support/slow.ts"
 const fuzz = (model: AnyModel, options: CheckOptions = {}) =>
   check(model, { search: "walk", scheduler: "profiles", walks: 20, depth: 60, ...options })
 
-slow("a direct walk of a random system has the states and verdicts of the compiled model", () => {
+slow("a direct walk of a random system has the states and verdicts of the compiled model", async () => {
   const seen = { steps: 0, violations: 0, passes: 0 }
   const names = fc.subarray(["agree", "keeps", "lossless", "ends"], { minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(systemDescription, names, (description, chosen) => {
       const whole = randomSystem(description)
       // Only the compiled model evaluates `rings`, so every walk is replayed, which compares the final states.

@@ -63,9 +63,9 @@ const expectSound = (model: AnyModel): number => {
 }
 
 describe("a search by walks", () => {
-  slow("reports only correct verdicts and traces for random models", () => {
+  slow("reports only correct verdicts and traces for random models", async () => {
     let decided = 0
-    fc.assert(
+    await fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
         decided += expectSound(model)
@@ -77,9 +77,9 @@ describe("a search by walks", () => {
     )
   }, 600_000)
 
-  it("reports only correct verdicts and traces for random systems", () => {
+  it("reports only correct verdicts and traces for random systems", async () => {
     let decided = 0
-    fc.assert(
+    await fc.assert(
       fc.property(systemDescription, (description) => {
         decided += expectSound(randomSystem(description))
       }),
@@ -87,9 +87,9 @@ describe("a search by walks", () => {
     )
   }, 600_000)
 
-  slow("finds most of the violations that the naive twin finds in small models", () => {
+  slow("finds most of the violations that the naive twin finds in small models", async () => {
     let [found, wrong] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
         const twin = naiveTwin(model, { maxStates: 300 })

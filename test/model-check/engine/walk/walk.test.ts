@@ -57,9 +57,9 @@ describe("a walk", () => {
     ])
   })
 
-  it("is a behaviour of the model, with the same verdicts as the naive twin", () => {
+  it("is a behaviour of the model, with the same verdicts as the naive twin", async () => {
     let violations = 0
-    fc.assert(
+    await fc.assert(
       fc.property(soundDescription, fc.array(numbers, { minLength: 3, maxLength: 3 }), (description, choices) => {
         const model = randomModel(description)
         const walk = walks(model)
@@ -72,9 +72,9 @@ describe("a walk", () => {
     )
   })
 
-  it("is a behaviour of a system", () => {
+  it("is a behaviour of a system", async () => {
     let steps = 0
-    fc.assert(
+    await fc.assert(
       fc.property(systemDescription, numbers, (description, choices) => {
         const model = randomSystem(description)
         const walked = walks(model)(choices)
@@ -85,8 +85,8 @@ describe("a walk", () => {
     )
   })
 
-  it("depends only on the model and the numbers, not on earlier walks", () => {
-    fc.assert(
+  it("depends only on the model and the numbers, not on earlier walks", async () => {
+    await fc.assert(
       fc.property(soundDescription, fc.array(numbers), fc.array(numbers), (description, others, choices) => {
         const model = randomModel(description)
         const walk = walks(model)
@@ -138,7 +138,7 @@ describe("a walk", () => {
     expect(encode(walk().trace)).toBe(encode(walk([0]).trace))
   })
 
-  slow("is unchanged by a segment without steps", () => {
+  slow("is unchanged by a segment without steps", async () => {
     const isUnchanged = fc.property(
       systemDescription.map(randomSystem),
       numbers,
@@ -149,10 +149,10 @@ describe("a walk", () => {
         expect(encode(walk(one, [seed], other).trace)).toBe(encode(walk(one, other).trace))
       },
     )
-    fc.assert(isUnchanged, { numRuns: models(30), ...replay })
+    await fc.assert(isUnchanged, { numRuns: models(30), ...replay })
   })
 
-  it("keeps its other steps when an independent step is removed", () => {
+  it("keeps its other steps when an independent step is removed", async () => {
     // Resource managers prepare independently, so the first number does not affect the meaning of the others.
     const prepare = variant(TwoPhase({ rms: 4 }), "preparing", () => ({
       actions: Object.fromEntries(
@@ -165,7 +165,7 @@ describe("a walk", () => {
     const walk = walks(prepare)
     const names = (choices: ReadonlyArray<number>) =>
       walk(choices).trace.steps.slice(1).map(({ parameters }) => parameters["rm"])
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), fc.nat(), (one, two, three) => {
         const [first, second] = names([0, one, two])
         const [alone] = names([0, two])

@@ -25,10 +25,10 @@ const split = (notation: "json" | "edn", pieces: ReadonlyArray<string>): Readonl
   return found
 }
 
-it("splits a text the same way whole (fast path) and character by character", () => {
+it("splits a text the same way whole (fast path) and character by character", async () => {
   const noise = fc.string({ unit: fc.constantFrom(..."{}[]()\"\"\\/;# ,\n\ra1é"), maxLength: 5 })
   const text = fc.array(fc.oneof(noise, noise.map((some) => `{${some}}`), noise.map((some) => `{"${some}"}`)))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("json", "edn"), text.map((parts) => parts.join("")), (notation, text) => {
       expect(split(notation, [text])).toEqual(split(notation, [...text]))
     }),
@@ -46,7 +46,7 @@ const attempt = <A>(read: () => A): A | string => {
   }
 }
 
-it("parses Jepsen's maps the same way by their layout (fast path) and as EDN", () => {
+it("parses Jepsen's maps the same way by their layout (fast path) and as EDN", async () => {
   const numbers = ["0", "7", "07", "-0", "1.5", "1e3", "2N", "9007199254740993"]
   const words = ["nil", "true", "x", ":k", ":a/b", "::ok", ":nemesis", "#_", "#t 1", "\\a", ";", ""]
   const strings = [`""`, `"7"`, `"a, :f :b}"`, `"a\\nb"`, `"a\\"`, `"`]
@@ -65,7 +65,7 @@ it("parses Jepsen's maps the same way by their layout (fast path) and as EDN", (
     fc.shuffledSubarray(["process", "type", "f", ...some], { minLength: some.length + 3 })
   )
   const seen = { fast: 0, general: 0, rejected: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.array(fields, { minLength: 6, maxLength: 6 }), (names, maps) => {
       const lines = maps.map((map: { readonly [name: string]: string }, line) => ({
         text: `{${names.map((name) => `:${name} ${map[name]}`).join(", ")}}`,
@@ -99,7 +99,7 @@ it("reads an integer the same way without a suffix (fast path) and with one", ()
   }
 })
 
-it("recognises only values that the Schema accepts", () => {
+it("recognises only values that the Schema accepts", async () => {
   const type = fc.constantFrom<Schema.Codec<unknown>>(
     Schema.Unknown,
     Schema.String,
@@ -119,7 +119,7 @@ it("recognises only values that the Schema accepts", () => {
     weight: 9,
   }, field)
   let recognised = 0
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.record({ x: type, y: type }, { requiredKeys: ["x"] }),
       fc.constantFrom("error", "ignore"),

@@ -44,13 +44,13 @@ describe("JSON Lines histories", () => {
     fencedLock: "fenced-lock",
   }
 
-  it.each(subjects.filter(({ name }) => Object.hasOwn(names, name)))("round-trip for $name", (subject) => {
+  it.each(subjects.filter(({ name }) => Object.hasOwn(names, name)))("round-trip for $name", async (subject) => {
     const accepts = Schema.is(SchemaRepresentation.fromJsonSchemaDocument({
       dialect: "draft-2020-12",
       schema: historyLineJsonSchema() as { readonly [keyword: string]: unknown },
       definitions: {},
     }))
-    fc.assert(
+    await fc.assert(
       fc.property(randomHistory(subject).filter(({ length }) => length > 0), (history) => {
         const lines = history.map((operation) => JSON.stringify(operation))
         expect(read(lines, names[subject.name])).toEqual(history)
@@ -204,19 +204,19 @@ describe("Jepsen's histories", () => {
     [
       ["register", [["read", "nil", "1"], ["write", "1", "1"]]],
       ["compare-and-set-register", [["read", "nil", "1"], ["write", "1", "1"], ["cas", "[1 2]", "[1 2]"]]],
-      ["key-value-store", [["get", "[1 nil]", "[1 2]"], ["put", "[1 2]", "[1 2]"], ["append", `[1 "a"]`, `[1 "a"]`], [
-        "delete",
-        "[1 nil]",
-        "[1 nil]",
-      ]]],
+      ["key-value-store", [
+        ["get", "[1 nil]", "[1 2]"],
+        ["put", "[1 2]", "[1 2]"],
+        ["append", `[1 "a"]`, `[1 "a"]`],
+        ["delete", "[1 nil]", "[1 nil]"],
+      ]],
       ["counter", [["read", "nil", "1"], ["add", "1", "1"]]],
       ["queue", [["enqueue", "1", "1"], ["dequeue", "nil", "1"]]],
       ["grow-only-set", [["add", "1", "1"], ["read", "nil", "#{1}"]]],
-      ["bank", [["transfer", "{:from 0, :to 1, :amount 5}", "{:from 0, :to 1, :amount 5}"], [
-        "read",
-        "nil",
-        "{0 5, 1 15}",
-      ]]],
+      ["bank", [
+        ["transfer", "{:from 0, :to 1, :amount 5}", "{:from 0, :to 1, :amount 5}"],
+        ["read", "nil", "{0 5, 1 15}"],
+      ]],
       ["mutex", [["acquire", "nil", "nil"], ["release", "nil", "nil"]]],
     ] as const,
   )("translate to valid operations of a %s", (object, functions) => {

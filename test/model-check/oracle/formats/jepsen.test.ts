@@ -248,7 +248,7 @@ describe("a drained queue", () => {
     expect(judged(...put(1, 2, 1, 3), ...drained([1, 3, 1], [2]))).toBe("inconsistent")
   })
 
-  slow("gets the same verdict from the fast path and the general search", () => {
+  slow("gets the same verdict from the fast path and the general search", async () => {
     const { queued: _, ...searched } = queue()
     let [yes, no] = [0, 0]
     const values = [1, 2, 3, 4, 5]
@@ -260,7 +260,7 @@ describe("a drained queue", () => {
       cut: fc.nat(5),
       look: fc.option(times),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(plan, ({ cut, drains, look, out, puts }) => {
         const done = (
           process: string,

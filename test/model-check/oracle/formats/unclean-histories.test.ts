@@ -215,9 +215,9 @@ const outcome = (text: string, judged: (text: string) => unknown): unknown => {
 }
 
 describe("a corrupted history", () => {
-  it.each(samples)("gets a verdict or a parse error with a position: %#", (sample, judged) => {
+  it.each(samples)("gets a verdict or a parse error with a position: %#", async (sample, judged) => {
     expect(judged(sample)).toMatch(/^(in)?consistent$/)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(corruption, { minLength: 1, maxLength: 4 }), (corruptions) => {
         const text = corruptions.reduce((text, { at, becomes, length }) => {
           const from = Math.floor(at * text.length)

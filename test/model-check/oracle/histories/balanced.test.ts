@@ -86,8 +86,8 @@ describe("balanced", () => {
   const weights = { a: 3, b: 2, c: 1 }
   it.each([roundRobin, smoothWeightedRoundRobin, haproxyRoundRobin, weightedRandom])(
     "accepts the histories of a balancer with failing backends: $name",
-    (balancer) => {
-      fc.assert(
+    async (balancer) => {
+      await fc.assert(
         fc.property(steps, (events) => {
           const found = judge(balanced<any, any>(balancer, weights), logOf(balancer, weights, events))
           expect(found.verdict).toBe("consistent")

@@ -41,8 +41,8 @@ const subjects: ReadonlyArray<{
 
 const step = fc.record({ process: fc.nat(3), what: fc.nat(), reaches: fc.array(fc.nat(3), { maxLength: 3 }) })
 
-it("accepts histories of replicas that apply updates in causal order", () => {
-  fc.assert(
+it("accepts histories of replicas that apply updates in causal order", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...subjects), fc.array(step, { maxLength: 14 }), ({ object, operations }, steps) => {
       const changes = [0, 1, 2, 3].map((): Array<
         { readonly operation: unknown; readonly after: ReadonlyArray<number> }

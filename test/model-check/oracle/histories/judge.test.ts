@@ -54,8 +54,8 @@ describe.each(subjects)("$name", (subject) => {
     consistency !== "convergent" || subject.object.isQuery !== undefined
   )
 
-  it("the prefix reported as explained at the memory limit is linearizable", () => {
-    fc.assert(
+  it("the prefix reported as explained at the memory limit is linearizable", async () => {
+    await fc.assert(
       fc.property(historyOf(subject), fc.integer({ min: 1, max: 2_000 }), (history, bytes) => {
         const verdict = judge(subject.object, history, { bytes })
         const explained = verdict.verdict === "unknown" ? verdict.explained ?? 0 : 0
@@ -74,10 +74,10 @@ describe.each(subjects)("$name", (subject) => {
     )
   })
 
-  it.each(slowRows(decidable))("agrees with brute force on random histories: %o", (request) => {
+  it.each(slowRows(decidable))("agrees with brute force on random histories: %o", async (request) => {
     const { consistency, ...staleness } = request
     let [yes, no] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(historyOf(subject), (history) => {
         const explained = bruteForce(subject, history, request)
         if (explained === true) yes++
@@ -91,8 +91,8 @@ describe.each(subjects)("$name", (subject) => {
 
   it.each(consistencies.filter((one) => one !== "convergent"))(
     "reports valid witnesses and minimal cores for random histories: %s",
-    (consistency) => {
-      fc.assert(
+    async (consistency) => {
+      await fc.assert(
         fc.property(historyOf(subject), (history) => {
           const verdict = judge(subject.object, history, { consistency })
           if (verdict.verdict === "unknown") throw new Error("there was no limit")

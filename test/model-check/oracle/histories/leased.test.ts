@@ -117,9 +117,9 @@ const hasTwoHolders = (history: History, object: any, times?: ReturnType<typeof 
 }
 
 describe("leased", () => {
-  it("reports overlapping holders only in inconsistent histories", () => {
+  it("reports overlapping holders only in inconsistent histories", async () => {
     let [two, wrong] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(histories, (history) => {
         const others = history.filter(({ operation }) => operation._tag !== "Extend")
         const [byLease, byLock] = [!isExplained(history), verdict(others, mutex()) === "inconsistent"]
@@ -146,9 +146,9 @@ describe("leased", () => {
     expect(hasTwoHolders(history, byTime, timesOf(history, "milliseconds"))).toBe(false)
   })
 
-  it("agrees with brute force over all points in time", () => {
+  it("agrees with brute force over all points in time", async () => {
     let [yes, no, ended] = [0, 0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(histories, (history) => {
         const expected = isExplained(history)
         const found = judge(byTime, history)

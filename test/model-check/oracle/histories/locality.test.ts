@@ -49,9 +49,9 @@ const histories = (timeouts: number): fc.Arbitrary<ReadonlyArray<Recorded>> => {
   })
 }
 
-slow("agrees with brute force across keys, and linearizable implies sequentially consistent", () => {
+slow("agrees with brute force across keys, and linearizable implies sequentially consistent", async () => {
   let nonLocal = 0
-  fc.assert(
+  await fc.assert(
     fc.property(histories(0), (history) => {
       const [isLinearizable, isSequential] = (["linearizable", "sequential"] as const).map((consistency) => {
         const { verdict } = judge(store, history, { consistency })
@@ -66,23 +66,26 @@ slow("agrees with brute force across keys, and linearizable implies sequentially
   )
 })
 
-it.each([{}, { time: 1 }, { versions: 2 }])("agrees with brute force on timeouts, with staleness %o", (staleness) => {
-  let decidedByProgramOrder = 0
-  const criterion = { consistency: "linearizable", ...staleness } as const
-  fc.assert(
-    fc.property(histories(4), (history) => {
-      const isLinearizable = bruteForce(subject, history, criterion)
-      expect(judge(store, history, { staleness }).verdict).toBe(isLinearizable ? "consistent" : "inconsistent")
-      const apart = history.map((one, at) => one.outcome._tag === "Ok" ? one : { ...one, process: `alone${at}` })
-      if (!isLinearizable && bruteForce(subject, apart, criterion)) decidedByProgramOrder++
-    }),
-    reaching(1_500, { decidedByProgramOrder: 1 }, () => ({ decidedByProgramOrder })),
-  )
-})
+it.each([{}, { time: 1 }, { versions: 2 }])(
+  "agrees with brute force on timeouts, with staleness %o",
+  async (staleness) => {
+    let decidedByProgramOrder = 0
+    const criterion = { consistency: "linearizable", ...staleness } as const
+    await fc.assert(
+      fc.property(histories(4), (history) => {
+        const isLinearizable = bruteForce(subject, history, criterion)
+        expect(judge(store, history, { staleness }).verdict).toBe(isLinearizable ? "consistent" : "inconsistent")
+        const apart = history.map((one, at) => one.outcome._tag === "Ok" ? one : { ...one, process: `alone${at}` })
+        if (!isLinearizable && bruteForce(subject, apart, criterion)) decidedByProgramOrder++
+      }),
+      reaching(1_500, { decidedByProgramOrder: 1 }, () => ({ decidedByProgramOrder })),
+    )
+  },
+)
 
-it.each([0, 1])("the fast path for registers agrees with brute force, with reads stale by %i", (time) => {
+it.each([0, 1])("the fast path for registers agrees with brute force, with reads stale by %i", async (time) => {
   const seen = { found: 0, none: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(histories(2), (history) => {
       const inOrder = history.toSorted((one, other) => one.invoked - other.invoked)
       const { threadsOf } = criterionOf(store, inOrder, "linearizable", time)
@@ -119,9 +122,9 @@ it("orders a batch across keys", () => {
   expect(judge(store, [...batch, get("q", "x", 1, 1, 2), get("r", "y", null, 3, 4)]).verdict).toBe("consistent")
 })
 
-slow("decides a history of many keys and processes in which most times are equal, in little memory", () => {
+slow("decides a history of many keys and processes in which most times are equal, in little memory", async () => {
   const values = new Map<string, number>()
-  const history = fc.sample(fc.nat(9_999), { seed: 1, numRuns: 1_900, unbiased: true }).map((choice, index) => {
+  const history = (await fc.sample(fc.nat(9_999), { seed: 1, numRuns: 1_900, unbiased: true })).map((choice, index) => {
     const [process, key, time] = [`p${choice % 19}`, `k${choice % 20}`, Math.floor(index / 100)]
     if (choice < 5_000) return get(process, key, values.get(key) ?? null, time, time)
     values.set(key, index)
@@ -134,9 +137,9 @@ slow("decides a history of many keys and processes in which most times are equal
   expect(judge(store, [...history, ...storeBuffering], { bytes: 2 ** 24 }).verdict).toBe("inconsistent")
 })
 
-slow("confirms a long history with a coarse clock that is listed by process", () => {
+slow("confirms a long history with a coarse clock that is listed by process", async () => {
   const values = new Map<string, number>()
-  const history = fc.sample(fc.nat(99), { seed: 1, numRuns: 10_000, unbiased: true }).map((choice, index) => {
+  const history = (await fc.sample(fc.nat(99), { seed: 1, numRuns: 10_000, unbiased: true })).map((choice, index) => {
     const [process, key, time] = [`p${choice % 10}`, `k${Math.floor(choice / 10) % 5}`, Math.floor(index / 33)]
     if (choice < 50) return get(process, key, values.get(key) ?? null, time, time)
     values.set(key, index)
@@ -147,12 +150,12 @@ slow("confirms a long history with a coarse clock that is listed by process", ()
 
 it.each([200, ...slowRows([Infinity])])(
   "confirms a history that is logged on completion, with %d events per tick",
-  (perTick) => {
+  async (perTick) => {
     const values = new Map<string, number>()
     const pending = new Map<string, (at: number) => Recorded>()
     const history: Array<Recorded> = []
     // Each operation takes effect when it is invoked, so the order of the log is no linearization.
-    for (const [index, choice] of fc.sample(fc.nat(639), { seed: 1, numRuns: 800, unbiased: true }).entries()) {
+    for (const [index, choice] of (await fc.sample(fc.nat(639), { seed: 1, numRuns: 800, unbiased: true })).entries()) {
       const [process, key, now] = [`p${choice % 8}`, `k${Math.floor(choice / 8) % 10}`, Math.floor(index / perTick)]
       if (pending.has(process)) history.push(pending.get(process)!(now))
       const [written, read] = [Math.floor(choice / 80), values.get(key) ?? null]

@@ -109,9 +109,9 @@ describe.each(subjects)("for $name", (subject) => {
 
   it.each([1, 3])(
     "a witness is found only if brute force finds one, and always if no times are equal (tick %i)",
-    (tick) => {
+    async (tick) => {
       const found = { consistent: 0, inconsistent: 0 }
-      fc.assert(
+      await fc.assert(
         fc.property(wildHistory(subject, tick), (history) => {
           const witnesses = registerWitnesses(object, history)
           const parts = Map.groupBy(history, ({ operation }) => object.part?.(operation))
@@ -131,19 +131,22 @@ describe.each(subjects)("for $name", (subject) => {
     },
   )
 
-  slow("long histories get the verdicts of the general search", () => {
+  slow("long histories get the verdicts of the general search", async () => {
     const verdicts = new Set<string>()
     const shape = fc.record({
       processes: fc.integer({ min: 2, max: 6 }),
       values: fc.constantFrom(2, 5, Infinity),
       faults: fc.array(fc.nat(LONG_HISTORY - 1), { maxLength: 3 }),
     })
-    const examples = [[{ processes: 4, values: 5, faults: [] }], [{
-      processes: 4,
-      values: Infinity,
-      faults: [90, 700],
-    }]]
-    fc.assert(
+    const examples = [
+      [{ processes: 4, values: 5, faults: [] }],
+      [{
+        processes: 4,
+        values: Infinity,
+        faults: [90, 700],
+      }],
+    ]
+    await fc.assert(
       fc.property(shape, ({ faults, processes, values }) => {
         const operationOf = (index: number) =>
           below(2) === 0

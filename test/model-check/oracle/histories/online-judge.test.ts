@@ -22,9 +22,9 @@ const eventsOf = (history: ReadonlyArray<RecordedOperation>): ReadonlyArray<Hist
   ]).toSorted((one, other) => one.at - other.at).map(({ event }) => event)
 
 describe("OnlineJudge", () => {
-  it.each(slowRows(subjects))("agrees with the offline check on every prefix: $name", (subject) => {
+  it.each(slowRows(subjects))("agrees with the offline check on every prefix: $name", async (subject) => {
     let [yes, no] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(randomHistory(subject), (history) => {
         const events = eventsOf(history)
         const online = new OnlineJudge(subject.object)

@@ -56,13 +56,13 @@ const members: Own = {
 const additions = (rounds: number): Rounds => range(1, rounds).map((round) => [[round, null], [-round, null]])
 
 describe.each([["judge", offline], ["OnlineJudge", online]])("%s", (_, verdictOf) => {
-  it("gives a Set and its array twin the same verdict", () => {
+  it("gives a Set and its array twin the same verdict", async () => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     const round = fc.array(fc.tuple(fc.constantFrom("a", "b", "c"), fc.constantFrom(true, true, false)), {
       minLength: 1,
       maxLength: 3,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(round, { minLength: 1, maxLength: 3 }), (rounds) => {
         const { verdict } = verdictOf(cache((keys) => keys), rounds)
         seen[verdict]++
@@ -195,11 +195,14 @@ describe("a query that changes the state", () => {
 })
 
 it("leases a user's lock that changes its state in place", () => {
-  const lease = leased<{ owner: string | null }, any, any>({
-    initial: { owner: null },
-    owned: { by: ({ owner }) => owner, lost: (lock) => Object.assign(lock, { owner: null }) },
-    step: (lock, { owner }) => [null, owner].includes(lock.owner) ? [Object.assign(lock, { owner })] : [],
-  }, { milliseconds: 100, unit: "milliseconds" })
+  const lease = leased<{ owner: string | null }, any, any>(
+    {
+      initial: { owner: null },
+      owned: { by: ({ owner }) => owner, lost: (lock) => Object.assign(lock, { owner: null }) },
+      step: (lock, { owner }) => [null, owner].includes(lock.owner) ? [Object.assign(lock, { owner })] : [],
+    },
+    { milliseconds: 100, unit: "milliseconds" },
+  )
   const locked = (owner: string, at: number) =>
     ({
       process: owner,

@@ -30,10 +30,10 @@ const coarse = (history: ReadonlyArray<RecordedOperation<any, any>>, resolution:
 
 it.each(subjects.filter(({ name }) => ["register", "keyValueStore", "queue", "mutex", "growOnlySet"].includes(name)))(
   "agrees with brute force on histories of a $name with a coarse clock",
-  (subject) => {
+  async (subject) => {
     let decidedByProgramOrder = 0
     const histories = fc.oneof(randomHistory(subject), wildHistory(subject))
-    fc.assert(
+    await fc.assert(
       fc.property(histories, fc.integer({ min: 2, max: 12 }), (exact, resolution) => {
         const history = coarse(exact, resolution)
         const isLinearizable = bruteForce(subject, history, { consistency: "linearizable" })
@@ -46,8 +46,8 @@ it.each(subjects.filter(({ name }) => ["register", "keyValueStore", "queue", "mu
   },
 )
 
-it("confirms a long history of a queue without the general search, although most of its times are equal", () => {
-  const choices = fc.sample(fc.nat(999), { seed: 1, numRuns: 3_000, unbiased: true })
+it("confirms a long history of a queue without the general search, although most of its times are equal", async () => {
+  const choices = await fc.sample(fc.nat(999), { seed: 1, numRuns: 3_000, unbiased: true })
   const [history, values] = [[] as Array<any>, [] as Array<number>]
   const pending = new Map<string, { recorded: any; result?: object }>()
   for (const [time, choice] of choices.entries()) {

@@ -59,7 +59,7 @@ describe.each(Object.entries(subjects))("the pruned search of %s", (_, subject) 
   const { object } = subject
   const { apply, initial } = object
 
-  it("agrees with a search that knows only the transition function, also if some results are unknown", () => {
+  it("agrees with a search that knows only the transition function, also if some results are unknown", async () => {
     const seen = { found: 0, none: 0, usesTimeout: 0, shorter: 0 }
     const property = fc.property(shapes(short, [0, 0.1, 0.3], 1), fc.constantFrom(0, 0, 7), (shape, hidden) => {
       const history = historyOf(subject, shape)
@@ -71,7 +71,7 @@ describe.each(Object.entries(subjects))("the pruned search of %s", (_, subject) 
       if (!order.every(isCompleted)) seen.usesTimeout++
       if (steps < searched({ ...object }, history, answers).steps) seen.shorter++
     })
-    fc.assert(property, reaching(400, { found: 100, none: 30, usesTimeout: 20, shorter: 20 }, () => seen))
+    await fc.assert(property, reaching(400, { found: 100, none: 30, usesTimeout: 20, shorter: 20 }, () => seen))
   })
 
   const agreesOn = (arbitrary: fc.Arbitrary<Shape>, runs: number): void => {
@@ -106,7 +106,7 @@ describe.each(Object.entries(subjects))("the pruned search of %s", (_, subject) 
   })
 })
 
-it("a conflict among relaxed swaps is one for the unpruned search, whatever the other results were", () => {
+it("a conflict among relaxed swaps is one for the unpruned search, whatever the other results were", async () => {
   const subject = subjects["a compare-and-set register"]
   const { apply, initial } = subject.object
   const seen = { none: 0, conflict: 0, withSwap: 0, withFailedSwap: 0 }
@@ -121,7 +121,7 @@ it("a conflict among relaxed swaps is one for the unpruned search, whatever the 
     if (written.has(true)) seen.withSwap++
     if (written.has(false)) seen.withFailedSwap++
   })
-  fc.assert(property, reaching(2_000, { none: 500, conflict: 100, withSwap: 20, withFailedSwap: 5 }, () => seen))
+  await fc.assert(property, reaching(2_000, { none: 500, conflict: 100, withSwap: 20, withFailedSwap: 5 }, () => seen))
 })
 
 slowGroup("stale results among 50 clients with timeouts", () => {

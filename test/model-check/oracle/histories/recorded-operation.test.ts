@@ -12,7 +12,7 @@ const lock = (changes: object): any => ({
   ...changes,
 })
 
-it("rejects every time that is not a number, and names its field", () => {
+it("rejects every time that is not a number, and names its field", async () => {
   const times = fc.oneof(
     fc.string(),
     fc.nat().map(String),
@@ -20,7 +20,7 @@ it("rejects every time that is not a number, and names its field", () => {
     fc.date(),
     fc.constantFrom(undefined, null, NaN),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(times, (time) => {
       expect(() => judge(mutex(), [lock({ invoked: time })])).toThrow("of a is not a number: invoked is")
       expect(() => judge(mutex(), [lock({ outcome: { _tag: "Ok", at: time } })])).toThrow("outcome.at is")

@@ -118,9 +118,9 @@ const specifications: ReadonlyArray<Specification> = [
 ]
 
 describe.each(specifications)("the specification $name", (subject) => {
-  it("agrees with brute force and with its declarative definition", () => {
+  it("agrees with brute force and with its declarative definition", async () => {
     let [consistent, inconsistent] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(randomHistory(subject), (history) => {
         const isConsistent = judge(subject.object, history).verdict === "consistent"
         if (isConsistent) consistent++
@@ -133,9 +133,9 @@ describe.each(specifications)("the specification $name", (subject) => {
     )
   })
 
-  it("checks histories that are read from a file", () => {
+  it("checks histories that are read from a file", async () => {
     const { make } = recordableObjects[subject.recordedAs]
-    fc.assert(
+    await fc.assert(
       fc.property(randomHistory(subject).filter(({ length }) => length > 0), (history) => {
         const reader = new HistoryReader(subject.recordedAs)
         for (const operation of history) reader.read(JSON.stringify(operation))
@@ -180,7 +180,7 @@ it("models lease expiry as a pending unlock, which frees the lock only after its
 })
 
 describe("unfairness", () => {
-  it("is the largest excess over all windows", () => {
+  it("is the largest excess over all windows", async () => {
     const weights = { a: 2, b: 1, c: 0 }
     const excesses = (choices: ReadonlyArray<string>) =>
       choices.flatMap((_, from) =>
@@ -194,7 +194,7 @@ describe("unfairness", () => {
           }))
         })
       )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom("a", "b", "c"), { maxLength: 12 }), (choices) => {
         const worst = unfairness(choices, weights)
         const all = excesses(choices)

@@ -34,8 +34,8 @@ const drawn = (svg: string): ReadonlyArray<Bar> => {
 }
 
 describe("the timeline", () => {
-  it.each(subjects)("of $name preserves real-time order and highlights the core", (subject) => {
-    fc.assert(
+  it.each(subjects)("of $name preserves real-time order and highlights the core", async (subject) => {
+    await fc.assert(
       fc.property(randomHistory(subject), (history) => {
         const verdict = judge(subject.object, history)
         const bars = drawn(timeLine(history, verdict))
@@ -59,8 +59,8 @@ describe("the timeline", () => {
     )
   })
 
-  it("is well-formed XML, whatever was recorded", () => {
-    fc.assert(
+  it("is well-formed XML, whatever was recorded", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), fc.string({ unit: "binary" }), (process, value) => {
         const history = operationsOf<RegisterOperation, RegisterResult>([
           { process, _tag: "Invoked", operation: { _tag: "Read" } },

@@ -79,13 +79,13 @@ const historiesOf = (
     return history
   })
 
-it("refutes a window only if the whole history is inconsistent", () => {
+it("refutes a window only if the whole history is inconsistent", async () => {
   const histories = historiesOf(
     object,
     (kind, value, fate) => kind < 4 ? { _tag: "Write", value } : { _tag: "CompareAndSet", expected: fate % 3, value },
   )
   const seen = { cutAndConsistent: 0, cutAndRefuted: 0, relaxedAndRefuted: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(histories, fc.nat(3), (history, radius) => {
       const isWrong = isRefuted({ operations: history, answers: history.filter(isCompleted) })
       for (const place of history.keys()) {
@@ -109,13 +109,13 @@ it("refutes a window only if the whole history is inconsistent", () => {
   )
 })
 
-it("refutes a counter's history, by a window or with pruning, only if it is inconsistent", () => {
+it("refutes a counter's history, by a window or with pruning, only if it is inconsistent", async () => {
   const counter = sharedCounter()
   const histories = fc.constantFrom(0, -1).chain((least) =>
     historiesOf(counter, (kind, value) => ({ _tag: kind < 4 ? "Add" : "AddAndGet", amount: least + value }))
   )
   const seen = { consistent: 0, refuted: 0, pruned: 0, relaxed: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(histories, fc.nat(3), (history, radius) => {
       const whole = { operations: history, answers: history.filter(isCompleted) }
       const isWrong = isRefuted({ ...whole, object: counter })
@@ -190,10 +190,10 @@ slow("a stale result of a register ends the longest order, which is valid", () =
   expect(invalid).toEqual([])
 })
 
-slow("a long history has the longest order and the stuck operations of the general search", () => {
+slow("a long history has the longest order and the stuck operations of the general search", async () => {
   const seen = { stuck: 0 }
   const shape = fc.record({ processes: fc.integer({ min: 2, max: 5 }), fault: fc.nat(LONG_HISTORY - 50) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noShrink(shape), fc.constantFrom(4, Infinity), ({ fault, processes }, values) => {
       const operationOf = (at: number) => below(2) === 0 ? read : write(values === Infinity ? 10 + at : below(values))
       const interlude = { after: fault, operations: [write(1), write(2), read], isStale: true }

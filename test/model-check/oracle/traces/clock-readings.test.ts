@@ -185,7 +185,7 @@ const withoutWaiting = ({ behaviours }: SystemDescription): SystemDescription["b
   )
 
 describe("clock readings", () => {
-  slow("are accepted from a conforming system, under drift and skew", () => {
+  slow("are accepted from a conforming system, under drift and skew", async () => {
     const clocks = fc.constantFrom<Partial<Clock>>(
       { skew: 1 },
       { rate: { min: 1, max: 2 } },
@@ -194,7 +194,7 @@ describe("clock readings", () => {
       {},
     )
     const crashing = () => ({ faults: { crashStop: 0, crashRecovery: 2, replacement: 0, pause: 0 } as const })
-    fc.assert(
+    await fc.assert(
       fc.property(clocked(clocks, crashing), choices, (description, choices) => {
         const model = randomSystem(description)
         const logs = logged(model, namesOf(description), chooser(choices), 30)
@@ -204,9 +204,9 @@ describe("clock readings", () => {
     )
   }, 7_200_000)
 
-  slow("get the same verdict as from the model with explicit ticks", () => {
+  slow("get the same verdict as from the model with explicit ticks", async () => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(
         clocked(fc.constant({}), (of) => ({ behaviours: withoutWaiting(of) })),
         choices,

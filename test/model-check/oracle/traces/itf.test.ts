@@ -22,9 +22,9 @@ const read = (of: AnyModel, path: ReadonlyArray<number>, loop: unknown) => {
   return { events: [...reader.read(text), ...reader.end()], lines: reader.lines }
 }
 
-it("accepts a lasso exactly if its last state is the start of its loop, or has a step to it", () => {
+it("accepts a lasso exactly if its last state is the start of its loop, or has a step to it", async () => {
   const node = fc.constantFrom(...NODES)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(node, { maxLength: 4 }), fc.array(fc.tuple(node, node)), fc.nat(), (rest, others, number) => {
       const path = [0, ...rest]
       const edges = [...rest.map((to, index) => [path[index], to] as const), ...others]

@@ -55,9 +55,9 @@ describe("the logs of several machines", () => {
       },
     ]),
     { what: "two-phase commit", described: commitment, runs: 10, length: 6 },
-  ])("get the same verdict as from trying all interleavings: $what", ({ described, length, runs }) => {
+  ])("get the same verdict as from trying all interleavings: $what", async ({ described, length, runs }) => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(described, choices, fc.integer({ min: 2, max: 4 }), segments, (modelOf, choices, machines, low) => {
         lower(low)
         const model = modelOf()

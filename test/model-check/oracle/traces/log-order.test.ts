@@ -72,8 +72,8 @@ describe("the order of several logs", () => {
     ["messages", ({ receives, sends }: RunEvent): TraceEvent => ({ sends: [sends], receives })],
     ["vector clocks", ({ vector }: RunEvent): TraceEvent => ({ clock: vector })],
     ["both", ({ receives, sends, vector }: RunEvent): TraceEvent => ({ sends: [sends], receives, clock: vector })],
-  ])("equals happens-before, given %s", (_, event) => {
-    fc.assert(
+  ])("equals happens-before, given %s", async (_, event) => {
+    await fc.assert(
       fc.property(run, (run) => {
         const isBefore = precedes(logsOf(run, event))
         for (const one of run) for (const other of run) expect(isBefore(one, other)).toBe(other.causes.has(one))
@@ -82,8 +82,8 @@ describe("the order of several logs", () => {
     )
   })
 
-  it("is not constrained by Lamport clocks", () => {
-    fc.assert(
+  it("is not constrained by Lamport clocks", async () => {
+    await fc.assert(
       fc.property(run, (run) => {
         const isBefore = precedes(logsOf(run, ({ lamport }) => ({ clock: lamport })))
         for (const one of run) {

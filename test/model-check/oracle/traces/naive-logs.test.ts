@@ -59,7 +59,7 @@ const NETWORKS = [
 
 it.each(["Paxos", ...slowRows(Object.keys(SYSTEMS).slice(1, all ? undefined : 4))])(
   "accepts the naive logs of %s",
-  (name) => {
+  async (name) => {
     const networks = name === "Paxos" ? [...NETWORKS, unordered({ ignored: "kept" })] : NETWORKS
     for (const network of networks.filter(({ order }) => name !== "failover" || order === "fifo")) {
       const { definition, model } = SYSTEMS[name](network)
@@ -76,7 +76,7 @@ it.each(["Paxos", ...slowRows(Object.keys(SYSTEMS).slice(1, all ? undefined : 4)
       })
       // The outbox ignores nothing.
       const cases = { ...network.duplication !== 0 && { duplicate: 1 }, ...name !== "outbox" && { ignored: 1 } }
-      fc.assert(property, reaching(3, cases, () => seen))
+      await fc.assert(property, reaching(3, cases, () => seen))
     }
   },
 )

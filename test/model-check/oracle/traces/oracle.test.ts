@@ -35,9 +35,9 @@ const LENGTH = 6
 describe("trace validation", () => {
   it(
     "agrees with the reference validator on correct and corrupted traces of random models",
-    () => {
+    async () => {
       const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
-      fc.assert(
+      await fc.assert(
         fc.property(soundDescription, choices, fc.nat(1), (description, choices, unlogged) => {
           const model = randomModel(description)
           const choose = chooser(choices)
@@ -63,10 +63,10 @@ describe("trace validation", () => {
     7_200_000,
   )
 
-  slow("agrees with the reference validator on multiple logs that are ordered only by messages", () => {
+  slow("agrees with the reference validator on multiple logs that are ordered only by messages", async () => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     const reversed = { consistent: 0, inconsistent: 0, unknown: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(soundDescription, choices, (description, choices) => {
         const model = randomModel(description)
         const choose = chooser(choices)
@@ -113,8 +113,8 @@ describe("trace validation", () => {
     )
   }, 7_200_000)
 
-  it("accepts the traces that random simulation reports", () => {
-    fc.assert(
+  it("accepts the traces that random simulation reports", async () => {
+    await fc.assert(
       fc.property(soundDescription, choices, (description, choices) => {
         const model = randomModel(description)
         const { trace } = walks({ ...model, properties: {} })(choices.slice(0, 20))

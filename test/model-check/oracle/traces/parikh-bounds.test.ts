@@ -31,8 +31,8 @@ describe("Parikh bounds", () => {
   }
   afterAll(() => void (ParikhBounds.prototype.allow = allow))
 
-  slow("never reject a valid trace that has only action names", () => {
-    fc.assert(
+  slow("never reject a valid trace that has only action names", async () => {
+    await fc.assert(
       fc.property(reactions, fc.nat(4), choices, (table, crowd, choices) => {
         const model = post(names, table, crowd)
         const { one } = chooser(choices)
@@ -53,10 +53,10 @@ describe("Parikh bounds", () => {
     )
   }, 7_200_000)
 
-  it("change no verdict on corrupted traces", () => {
+  it("change no verdict on corrupted traces", async () => {
     pruned = 0
     let inconsistent = 0
-    fc.assert(
+    await fc.assert(
       fc.property(reactions, fc.nat(4), choices, (table, crowd, choices) => {
         const model = post(names, table, crowd)
         const choose = chooser(choices)
@@ -72,7 +72,7 @@ describe("Parikh bounds", () => {
     )
   }, 7_200_000)
 
-  slow("change no verdict on traces of two-phase commit", () => {
+  slow("change no verdict on traces of two-phase commit", async () => {
     const definitions = fc.record({
       participants: fc.constantFrom(2, 3),
       maxDecisionRequests: fc.nat(1),
@@ -80,7 +80,7 @@ describe("Parikh bounds", () => {
     })
     pruned = 0
     let inconsistent = 0
-    fc.assert(
+    await fc.assert(
       fc.property(definitions, choices, (definition, choices) => {
         const model = twoPhaseCommit(definition).model()
         const choose = chooser(choices)

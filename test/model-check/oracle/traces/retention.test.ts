@@ -40,10 +40,10 @@ const streamed = (oracle: Oracle, events: ReadonlyArray<TraceEvent>): TraceVerdi
 
 const summary = (verdict: TraceVerdict) => verdict.verdict === "inconsistent" ? verdict.explained : verdict.verdict
 
-slow("agrees with the reference validator on random models", () => {
+slow("agrees with the reference validator on random models", async () => {
   const renewals = renewing()
   const seen = { consistent: 0, inconsistent: 0, unknown: 0, renewed: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(soundDescription.map(randomModel), choices, fc.nat(1), (model, choices, unlogged) => {
       const choose = chooser(choices)
       const correct = naivelyLogged(model, choose, 8, unlogged)
@@ -62,11 +62,11 @@ slow("agrees with the reference validator on random models", () => {
   )
 })
 
-slow("covers what a replay of every step covers", () => {
+slow("covers what a replay of every step covers", async () => {
   const renewals = renewing()
   const cover = TraceCoverage.prototype.cover
   const covered = { milestones: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(systemDescription.map(randomSystem), choices, (model, choices) => {
       const events = naivelyLogged(model, chooser(choices), 8, 0)
       fc.pre(events.length > 0)
@@ -125,33 +125,38 @@ it("audits a late case of an action with few cases, however often new compilatio
   expect(() => oracle.record({ action: "turn" })).toThrow(ImpureFunction)
 })
 
-slow("recognises the same duplicates event by event as in a whole log, and beyond its window at worst none", () => {
-  let settled = 0
-  renewing().mockImplementation(() => ++settled % 8 === 0)
-  const seen = { ignored: 0, duplicate: 0, rejected: 0, slid: 0 }
-  for (const network of [fifo({ duplication: 2 }), fifo({ duplication: "unbounded" }), unordered({ duplication: 3 })]) {
-    const { definition, model } = twoPhaseCommit({ participants: 2, maxDecisionRequests: 1, network })
-    const [wide, narrow] = [new Oracle(model(), withWindow(1_000)), new Oracle(model(), withWindow(4))]
-    fc.assert(
-      fc.property(fc.noShrink(fc.nat()), (seed) => {
-        const random = new Random(seed)
-        const correct = drive(definition, random, seen).flatMap(([, event]) =>
-          event.action ? [Struct.omit(event, ["sends", "receives"])] : []
-        )
-        const moved = correct.toSpliced(correct.indexOf(random.oneOf(correct)), 0, random.oneOf(correct))
-        for (const events of [correct, moved]) {
-          const expected = summary(wide.judge(events))
-          expect(summary(streamed(wide, events))).toBe(expected)
-          const verdict = streamed(narrow, events)
-          expect(verdict.window === 4 ? [expected, "unknown"] : [expected]).toContain(summary(verdict))
-          seen.rejected += Number(expected !== "consistent")
-          seen.slid += Number(verdict.window === 4 && verdict.verdict === "consistent")
-        }
-      }),
-      reaching(10, { duplicate: 5, rejected: 2, slid: 2 }, () => seen),
-    )
-  }
-})
+slow(
+  "recognises the same duplicates event by event as in a whole log, and beyond its window at worst none",
+  async () => {
+    let settled = 0
+    renewing().mockImplementation(() => ++settled % 8 === 0)
+    const seen = { ignored: 0, duplicate: 0, rejected: 0, slid: 0 }
+    for (
+      const network of [fifo({ duplication: 2 }), fifo({ duplication: "unbounded" }), unordered({ duplication: 3 })]
+    ) {
+      const { definition, model } = twoPhaseCommit({ participants: 2, maxDecisionRequests: 1, network })
+      const [wide, narrow] = [new Oracle(model(), withWindow(1_000)), new Oracle(model(), withWindow(4))]
+      await fc.assert(
+        fc.property(fc.noShrink(fc.nat()), (seed) => {
+          const random = new Random(seed)
+          const correct = drive(definition, random, seen).flatMap(([, event]) =>
+            event.action ? [Struct.omit(event, ["sends", "receives"])] : []
+          )
+          const moved = correct.toSpliced(correct.indexOf(random.oneOf(correct)), 0, random.oneOf(correct))
+          for (const events of [correct, moved]) {
+            const expected = summary(wide.judge(events))
+            expect(summary(streamed(wide, events))).toBe(expected)
+            const verdict = streamed(narrow, events)
+            expect(verdict.window === 4 ? [expected, "unknown"] : [expected]).toContain(summary(verdict))
+            seen.rejected += Number(expected !== "consistent")
+            seen.slid += Number(verdict.window === 4 && verdict.verdict === "consistent")
+          }
+        }),
+        reaching(10, { duplicate: 5, rejected: 2, slid: 2 }, () => seen),
+      )
+    }
+  },
+)
 
 slow("gives no verdict on a copy of a message whose first delivery has left the window, and states its size", () => {
   const { eventsOf, model } = longTraces["late duplicates"]
@@ -164,10 +169,10 @@ slow("gives no verdict on a copy of a message whose first delivery has left the 
   expect(summary(streamed(oracle, [...events, { action: "client.request" }, { action: "client.request" }]))).toBe(25)
 })
 
-it("keeps what eliminated points in time imply about the others", () => {
+it("keeps what eliminated points in time imply about the others", async () => {
   const seen = { satisfiable: 0, refuted: 0 }
   const constraint = fc.record({ from: fc.nat(3), to: fc.nat(3), by: fc.integer({ min: -9, max: 5 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(constraint, { maxLength: 4 }), { minLength: 10, maxLength: 30 }), (rounds) => {
       const [whole, sliding] = [true, false].map((isWhole) => {
         const times = new DifferenceConstraints()

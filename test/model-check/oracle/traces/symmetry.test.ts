@@ -106,9 +106,9 @@ describe("interchangeable names", () => {
       more: 2,
       least: 8,
     },
-  ]))("change no verdict on traces of $what", ({ described, least, length, more = 0, runs }) => {
+  ]))("change no verdict on traces of $what", async ({ described, least, length, more = 0, runs }) => {
     let [rejected, used] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(described, choices, fc.nat(1), (modelOf, choices, unlogged) => {
         const model = modelOf()
         const choose = chooser(choices)
@@ -131,7 +131,7 @@ describe("interchangeable names", () => {
     )
   }, 7_200_000)
 
-  slow("are distinguished if one behaves differently in a few states", () => {
+  slow("are distinguished if one behaves differently in a few states", async () => {
     const names = ["a", "b", "c", "d"] as const
     const { action, model } = variables({ phase: record(names, [0, 1, 2, 3]) })
     const uneven = fc.record({
@@ -143,7 +143,7 @@ describe("interchangeable names", () => {
       jumps: fc.boolean(),
     })
     let [used, wrong] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(uneven, choices, ({ at, besides, jumps, least, odd, seen }, choices) => {
         const cells = model({
           name: "cells",
@@ -178,12 +178,12 @@ describe("interchangeable names", () => {
 
   slow(
     "are distinguished if a guard singles out one assignment, even if they are declared symmetric",
-    () => {
+    async () => {
       const names = ["a", "b", "c", "d"] as const
       const levels = [0, 1, 2] as const
       const wanted = fc.tuple(...names.map(() => fc.constantFrom(...levels)))
       let [used, special] = [0, 0]
-      fc.assert(
+      await fc.assert(
         fc.property(wanted, fc.boolean(), fc.boolean(), fc.nat(2), (wanted, isDeclared, isFair, more) => {
           const lamps = isDeclared ? symmetric(names) : names
           const { action, model } = variables({ on: record(lamps, levels), rung: [0, 1] })

@@ -112,8 +112,8 @@ const expectAsBruteForce = (level: IsolationLevel, history: ReadonlyArray<Record
 }
 
 describe("histories of blind writes", () => {
-  it.each(levels.slice(2))("get the same verdict as from brute force: %s", (level) => {
-    fc.assert(
+  it.each(levels.slice(2))("get the same verdict as from brute force: %s", async (level) => {
+    await fc.assert(
       fc.property(blindHistory, (history) => {
         expectAsBruteForce(level, history)
       }),
@@ -123,9 +123,9 @@ describe("histories of blind writes", () => {
 })
 
 describe.each([{ of: "lists", isList: true }, { of: "registers", isList: false }])("histories of $of", ({ isList }) => {
-  it.each(levels)("get the same verdict as from brute force: %s", (level) => {
+  it.each(levels)("get the same verdict as from brute force: %s", async (level) => {
     let [yes, no] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(smallHistory(isList), (history) => {
         if (expectAsBruteForce(level, history)) yes++
         else no++
@@ -135,23 +135,26 @@ describe.each([{ of: "lists", isList: true }, { of: "registers", isList: false }
   })
 })
 
-it.each(levels.slice(-2))("orders the transactions of one process although their times are equal: %s", (level) => {
-  let decidedByProgramOrder = 0
-  fc.assert(
-    fc.property(blindHistory, (exact) => {
-      const apart = exact.map((one) => ({ ...one, invoked: 0, outcome: { ...one.outcome, at: 0 } }))
-      const history = apart.map((one, index) => ({ ...one, process: `p${index % 2}` }))
-      const isPossible = bruteForce(level, history)
-      expect(judgeTransactions(level, history).verdict).toBe(isPossible ? "consistent" : "inconsistent")
-      if (isPossible !== bruteForce(level, apart)) decidedByProgramOrder++
-    }),
-    reaching(400, { decidedByProgramOrder: 1 }, () => ({ decidedByProgramOrder })),
-  )
-})
+it.each(levels.slice(-2))(
+  "orders the transactions of one process although their times are equal: %s",
+  async (level) => {
+    let decidedByProgramOrder = 0
+    await fc.assert(
+      fc.property(blindHistory, (exact) => {
+        const apart = exact.map((one) => ({ ...one, invoked: 0, outcome: { ...one.outcome, at: 0 } }))
+        const history = apart.map((one, index) => ({ ...one, process: `p${index % 2}` }))
+        const isPossible = bruteForce(level, history)
+        expect(judgeTransactions(level, history).verdict).toBe(isPossible ? "consistent" : "inconsistent")
+        if (isPossible !== bruteForce(level, apart)) decidedByProgramOrder++
+      }),
+      reaching(400, { decidedByProgramOrder: 1 }, () => ({ decidedByProgramOrder })),
+    )
+  },
+)
 
 describe("accepts the histories of a correct database", () => {
-  it.each(levels)("%s", (level) => {
-    fc.assert(
+  it.each(levels)("%s", async (level) => {
+    await fc.assert(
       fc.property(fc.boolean(), fc.integer({ min: 1, max: 20 }), fc.integer(), (isList, keys, seed) => {
         const hasRevisions = seed % 2 === 0
         const nextRandom = seededRandom(seed)
@@ -261,10 +264,11 @@ const examples: ReadonlyArray<Example> = [
     name: "write cycle",
     phenomenon: "G0",
     level: "read-uncommitted",
-    history: concurrent([append("x", 1), append("y", 1)], [append("x", 2), append("y", 2)], [
-      list("x", 1, 2),
-      list("y", 2, 1),
-    ]),
+    history: concurrent(
+      [append("x", 1), append("y", 1)],
+      [append("x", 2), append("y", 2)],
+      [list("x", 1, 2), list("y", 2, 1)],
+    ),
     explanation: "T0 appended 1 to x before T1 appended 2; T1 appended 2 to y before T0 appended 1",
   },
   {
@@ -426,8 +430,8 @@ describe("revisions of a register", () => {
     }
   }
 
-  it("never make an inconsistent history pass", () => {
-    fc.assert(
+  it("never make an inconsistent history pass", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...levels), fc.constantFrom(...levels), fc.integer(), (level, other, seed) => {
         const nextRandom = seededRandom(seed)
         const choose = (choices: number): number => Math.floor(nextRandom() * choices)

@@ -26,12 +26,12 @@ describe("a completion", () => {
     expect(() => judgeTransactions("serializable", transactions)).toThrow("1 is used both as a list and as a register")
   })
 
-  it("is accepted exactly if it differs from its invocation in nothing but the values read", () => {
+  it("is accepted exactly if it differs from its invocation in nothing but the values read", async () => {
     const step = fc.tuple(fc.constantFrom("r", "w", "append"), fc.nat(1), fc.nat(1))
     type Step = typeof step extends fc.Arbitrary<infer A> ? A : never
     const edn = (steps: ReadonlyArray<Step>, result: string) =>
       `[${steps.map(([f, key, value]) => `[:${f} ${key} ${f === "r" ? result : value}]`).join(" ")}]`
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(step, { minLength: 1, maxLength: 3 }),
         fc.nat(3),

@@ -31,8 +31,8 @@ const nested = (leaves: ReadonlyArray<Part>) =>
   fc.tuple(fc.constantFrom(...leaves), fc.array(fc.constantFrom(...WRAPPERS), { maxLength: 2 }))
     .map(([leaf, wrappers]) => wrappers.reduce((part, wrap) => wrap(part), leaf))
 
-it("names the counter that grows, and no part with a finite domain, however they are nested", () => {
-  fc.assert(
+it("names the counter that grows, and no part with a finite domain, however they are nested", async () => {
+  await fc.assert(
     fc.property(
       fc.array(nested(FINITE), { minLength: 1, maxLength: 6 }),
       nested([[Schema.Int, (level) => 100 + 10 * level]]),

@@ -131,9 +131,10 @@ it("reads each message of a large timed network a few times to print a step", ()
   const timed = model({ name: "timed", initial: { network: [] }, actions: { wait: action(() => false) } })
   let reads = 0
   const aged = (id: number, age: number) =>
-    new Proxy({ _tag: "Aged", age, message: { _tag: "Ping", id } }, {
-      get: (target, key) => (reads++, Reflect.get(target, key)),
-    })
+    new Proxy(
+      { _tag: "Aged", age, message: { _tag: "Ping", id } },
+      { get: (target, key) => (reads++, Reflect.get(target, key)) },
+    )
   const network = (from: number, age: number) => ({
     network: Array.from({ length: 200 }, (_, at) => aged(from + at, age)),
   })

@@ -67,38 +67,61 @@ describe("the conditions of an import", () => {
 
 describe("world.load", () => {
   it.each<[string, object, Files, unknown]>([
-    ["decorator metadata, also in a cycle", { experimentalDecorators: true, emitDecoratorMetadata: true }, {
-      "a.ts": `import { B, Options } from "./b"
+    [
+      "decorator metadata, also in a cycle",
+      { experimentalDecorators: true, emitDecoratorMetadata: true },
+      {
+        "a.ts": `import { B, Options } from "./b"
         export const result: Array<string> = []
         const Reflect = { metadata: (_, types) => void result.push(...types.map(({ name }) => name)) }
         @((it) => it) export class A { constructor(private b: B, options: Options, size: number) {} }`,
-      "b.ts": `import { A } from "./a"; export interface Options {}; export class B { @(() => {}) a: A }`,
-    }, ["B", "Object", "Number"]],
-    ["a decorator of a declared field", { experimentalDecorators: true }, {
-      "a.ts": `export let result
+        "b.ts": `import { A } from "./a"; export interface Options {}; export class B { @(() => {}) a: A }`,
+      },
+      ["B", "Object", "Number"],
+    ],
+    [
+      "a decorator of a declared field",
+      { experimentalDecorators: true },
+      {
+        "a.ts": `export let result
         const column = (_, name) => void (result = name)
         class User {
           @column
           declare id: number
         }`,
-    }, "id"],
-    ["standard decorators", {}, {
-      "a.ts": "export let result; class A { @((_, { kind }) => void (result = kind)) run() {} }",
-    }, "method"],
-    ["class fields of an older target", { target: "es2020" }, {
-      "a.ts": "class Row { id = 1 }; class User extends Row { id!: number }; export const result = new User().id",
-    }, 1],
-    ["CommonJS in TypeScript", {}, {
-      "a.cts": `import b = require("./b"); export const result = b`,
-      "b.cts": "enum Size { One = 1 }; export = Size.One",
-    }, 1],
+      },
+      "id",
+    ],
+    [
+      "standard decorators",
+      {},
+      { "a.ts": "export let result; class A { @((_, { kind }) => void (result = kind)) run() {} }" },
+      "method",
+    ],
+    [
+      "class fields of an older target",
+      { target: "es2020" },
+      { "a.ts": "class Row { id = 1 }; class User extends Row { id!: number }; export const result = new User().id" },
+      1,
+    ],
+    [
+      "CommonJS in TypeScript",
+      {},
+      {
+        "a.cts": `import b = require("./b"); export const result = b`,
+        "b.cts": "enum Size { One = 1 }; export = Size.One",
+      },
+      1,
+    ],
   ])("compiles as the project does: %s", async (_, options, files, expected) => {
     expect(await resultsOf(withTypeScript(options, files))).toEqual([expected, expected])
   })
 
   it("names source lines under Vitest, which has also imported the file", () => {
-    const url = withTypeScript({ experimentalDecorators: true }, {
-      "app.ts": `interface Store {
+    const url = withTypeScript(
+      { experimentalDecorators: true },
+      {
+        "app.ts": `interface Store {
           read(): Promise<void>
         }
         @((it) => it) export class App {
@@ -107,14 +130,15 @@ describe("world.load", () => {
             throw new Error("oops")
           }
         }`,
-      "app.test.js": `import { simulate } from ${SIMULATION}; import "./app.ts"
+        "app.test.js": `import { simulate } from ${SIMULATION}; import "./app.ts"
         test("app", async () => console.log((await simulate(async (world) => {
           const { App } = await world.load(new URL("./app.ts", import.meta.url))
           const store = world.remote("store", { read: () => {} })
           world.process("a", () => App.run(store))
         })).report))`,
-      "vitest.config.js": `export default { test: ${VITEST_OPTIONS} }`,
-    })
+        "vitest.config.js": `export default { test: ${VITEST_OPTIONS} }`,
+      },
+    )
     expect(node(url, ...VITEST)).toMatch(/store\.read\(\) {2}app\.ts:6\n[^]*a throws at app\.ts:7/)
   })
 

@@ -22,14 +22,18 @@ describe("world.load", () => {
         `#!/usr/bin/env node\nnext(); import { count, next } from "./b.js"; export const result = [count, next(), count]`,
       "b.js": COUNTER,
     }, [1, 2, 2]],
-    ["every form of export", {
-      "a.js": `import * as b from "./b.js"; export const result = { ...b, c: b.c.default(), D: b.D.name }`,
-      "b.js": `export const { x = 1, y: [z], ...rest } = { y: [2] }, w = 3; export { w as "a b" }
+    [
+      "every form of export",
+      {
+        "a.js": `import * as b from "./b.js"; export const result = { ...b, c: b.c.default(), D: b.D.name }`,
+        "b.js": `export const { x = 1, y: [z], ...rest } = { y: [2] }, w = 3; export { w as "a b" }
         export default (4, 5)
         export * as c from "./c.js"; export { default as D } from "./d.js"; export * from "./d.js"`,
-      "c.js": "export\ndefault function () { return 6 }\n[0].at(0)",
-      "d.js": "export default class D {}; export const x = 0, d = 7",
-    }, { x: 1, z: 2, rest: {}, w: 3, "a b": 3, default: 5, c: 6, D: "D", d: 7 }],
+        "c.js": "export\ndefault function () { return 6 }\n[0].at(0)",
+        "d.js": "export default class D {}; export const x = 0, d = 7",
+      },
+      { x: 1, z: 2, rest: {}, w: 3, "a b": 3, default: 5, c: 6, D: "D", d: 7 },
+    ],
     ["CommonJS and JSON", {
       "a.cjs": `const package = require("./b"); package.list.push(require("./c.mjs").next())
         try { require("absent") } catch ({ code }) { this.result = [require("./b.json").list, code, require.main === module] }

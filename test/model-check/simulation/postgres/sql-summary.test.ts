@@ -19,12 +19,12 @@ it.each([
   ["rollback to savepoint one", [], []],
 ])("finds the tables of %s", (sql, reads, writes) => expect(accessOf(sql)).toEqual({ reads, writes }))
 
-it("accepts any text", () => {
+it("accepts any text", async () => {
   const word = fc.constantFrom("select", "returning", "from", "update", "only", "(", ")", ";", ".", "'", COLUMNS)
   const property = fc.property(fc.array(word), (words) => {
     const sql = words.join(" ")
     expect(abridged(sql).length).toBeLessThanOrEqual(Math.min(sql.length, 400))
     expect(accessOf(sql).writes.length).toBeLessThanOrEqual(words.length)
   })
-  fc.assert(property, { numRuns: models(600), ...replay })
+  await fc.assert(property, { numRuns: models(600), ...replay })
 })

@@ -82,9 +82,9 @@ const statement = fc.oneof(
   select.map((body) => joined("create rule r as on delete to t do (", body, "; ", body, ")")),
 )
 
-it("splits a query into its statements, and finds exactly the expressions that read the clock", () => {
+it("splits a query into its statements, and finds exactly the expressions that read the clock", async () => {
   let found = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(statement, { minLength: 1, maxLength: 4 }), gap, (statements, space) => {
       const query = statements.map(({ text }) => text).join(`;${space}`)
       const readings = statementsOf(query).map((tokens) =>
@@ -97,8 +97,8 @@ it("splits a query into its statements, and finds exactly the expressions that r
   )
 })
 
-it("finds the same expressions in code that is quoted once or twice", () => {
-  fc.assert(
+it("finds the same expressions in code that is quoted once or twice", async () => {
+  await fc.assert(
     fc.property(reading, noise, (inner, text) => {
       const code = `select ${quoted(text.replaceAll(/now|current/g, ""))}, ${inner.text}`
       const once = `do ${quoted(code)}`
@@ -111,9 +111,9 @@ it("finds the same expressions in code that is quoted once or twice", () => {
   )
 })
 
-it("redirects each reading of a function, and restores its body exactly", () => {
+it("redirects each reading of a function, and restores its body exactly", async () => {
   let found = 0
-  fc.assert(
+  await fc.assert(
     fc.property(select, ({ readings, text }) => {
       const original = `create function f() returns text language sql as $function$ ${text} $function$`
       const changed = redirected(original)
@@ -124,8 +124,8 @@ it("redirects each reading of a function, and restores its body exactly", () => 
   )
 })
 
-slow("accepts any text, and gives tokens that do not overlap", () => {
-  fc.assert(
+slow("accepts any text, and gives tokens that do not overlap", async () => {
+  await fc.assert(
     fc.property(fc.oneof(noise, fc.string({ unit: "binary" })), noise, (first, second) => {
       const statements = statementsOf(first + second)
       for (const scan of [outlineOf, clockUsesOf, embeddedIn]) statements.forEach((tokens) => scan(tokens))

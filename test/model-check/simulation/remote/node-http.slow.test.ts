@@ -60,8 +60,10 @@ const requesting = (options: RequestOptions = {}, body?: string): Client => (ori
     return [statusCode, statusMessage, undated(Object.entries(headers)), content, trailers, complete]
   }, failure)
 
-const andTold =
-  (client: Client): Client => async (origin, signals) => [await client(origin, signals), await signals.told]
+const andTold = (client: Client): Client => async (origin, signals) => [
+  await client(origin, signals),
+  await signals.told,
+]
 
 const continuing: Client = async (origin) => {
   const outgoing = request(origin, { method: "PUT", headers: { expect: "100-continue" } })

@@ -34,14 +34,14 @@ describe.each([
     return values.map((value) => encode(value).toString("latin1"))
   }
 
-  it("relays each frame unchanged, however the stream is cut", () => {
+  it("relays each frame unchanged, however the stream is cut", async () => {
     const property = fc.property(frames, fc.integer({ min: 1, max: 40 }), (sent, chunk) => {
       expect(relayed(Buffer.from(sent.join(""), "latin1"), chunk)).toEqual(sent)
     })
-    fc.assert(property, { numRuns: models(1_000), ...replay })
+    await fc.assert(property, { numRuns: models(1_000), ...replay })
   })
 
-  it("throws only a ProtocolError on a damaged stream", () => {
+  it("throws only a ProtocolError on a damaged stream", async () => {
     const seen = { accepted: 0, rejected: 0 }
     const property = fc.property(frames, fc.nat(), fc.nat(255), (sent, position, byte) => {
       const bytes = Buffer.from(sent.join(""), "latin1")
@@ -54,11 +54,11 @@ describe.each([
         seen.rejected++
       }
     })
-    fc.assert(property, reaching(1_000, { accepted: 50, rejected: 50 }, () => seen))
+    await fc.assert(property, reaching(1_000, { accepted: 50, rejected: 50 }, () => seen))
   })
 })
 
-it("reads the fields of a message of PostgreSQL, and rejects a truncated one", () => {
+it("reads the fields of a message of PostgreSQL, and rejects a truncated one", async () => {
   const property = fc.property(fc.string({ unit: "grapheme" }), data, (text, bytes) => {
     const value = Buffer.from(bytes, "latin1")
     const { body } = postgres.message("B", text, Buffer.of(0, 2), -1, value.length, value)
@@ -66,5 +66,5 @@ it("reads the fields of a message of PostgreSQL, and rejects a truncated one", (
     expect(read(new postgres.Fields(body))).toEqual([text, [null, value]])
     expect(() => read(new postgres.Fields(body.subarray(0, -1)))).toThrow(ProtocolError)
   })
-  fc.assert(property, { numRuns: models(200), ...replay })
+  await fc.assert(property, { numRuns: models(200), ...replay })
 })

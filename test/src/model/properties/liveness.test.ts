@@ -46,10 +46,13 @@ describe("fairness", () => {
 
 describe("a liveness property", () => {
   it("is decided for all arguments, and the report says why a counterexample is fair", () => {
-    const { properties } = checked({ finish: fair(finish, "weak") }, {
-      stays: eventuallyAlways({ w: workers }, (s, { w }) => s.done[w]),
-      returns: leadsTo({ w: workers }, (s, { w }) => s.done[w], (s, { w }) => !s.done[w]),
-    })
+    const { properties } = checked(
+      { finish: fair(finish, "weak") },
+      {
+        stays: eventuallyAlways({ w: workers }, (s, { w }) => s.done[w]),
+        returns: leadsTo({ w: workers }, (s, { w }) => s.done[w], (s, { w }) => !s.done[w]),
+      },
+    )
     expect(properties[0]).toMatchObject({ verdict: "holds" })
     expect(properties[1]).toMatchObject({
       verdict: "violated",

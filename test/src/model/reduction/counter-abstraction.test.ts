@@ -94,9 +94,9 @@ const quotient = (
 }
 
 describe("a view", () => {
-  it("merges shifted states, and gives the liveness verdicts of the quotient graph", () => {
+  it("merges shifted states, and gives the liveness verdicts of the quotient graph", async () => {
     const seen = { holds: 0, violated: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(stepOf, { minLength: 1, maxLength: 3 }),
         fc.subarray([...GAPS]),
@@ -150,15 +150,15 @@ describe("a view", () => {
         actions: {
           read: fair(action({ c: clients }, (s, { c }) => ({ read: { [c]: s.version } })), "weak"),
           write: fair(
-            action({ c: clients }, (s, { c }) =>
-              s.read[c] === s.version && { version: write === "above" ? s.version + 1 : s.read.c1 + 1 }),
+            action(
+              { c: clients },
+              (s, { c }) => s.read[c] === s.version && { version: write === "above" ? s.version + 1 : s.read.c1 + 1 },
+            ),
             "weak",
           ),
         },
         properties: {
-          fresh: infinitelyOften((s) =>
-            s.read.c1 === s.version
-          ),
+          fresh: infinitelyOften((s) => s.read.c1 === s.version),
         },
       })
     const { distinct, verdict } = Effect.runSync(check(view(store("above"), { order: ["version", "read"] })))

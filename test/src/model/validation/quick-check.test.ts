@@ -71,10 +71,10 @@ const { any } = fc.letrec<{ any: Described; compound: Described }>((tie) => ({
   }),
 }))
 
-it("accepts no invalid value and nearly all valid ones, also from its cache", () => {
+it("accepts no invalid value and nearly all valid ones, also from its cache", async () => {
   const seen = { passed: 0, missed: 0, invalid: 0 }
   const cases = any.chain(({ schema, values }) => fc.tuple(fc.constant(schema), fc.array(values)))
-  fc.assert(
+  await fc.assert(
     fc.property(cases, any, ([own, values], other) => {
       const all = [...values, ...values.map((value) => snapshot(value))]
       // The marks that one Schema leaves on a snapshot must mean nothing to another.

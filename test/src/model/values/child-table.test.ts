@@ -5,11 +5,11 @@ import { range } from "../../../../src/index.ts"
 import { ChildTable } from "../../../../src/model/values/child-table.ts"
 import { replay } from "../../../support/replay.ts"
 
-it("behaves like a Map while it grows and nodes are dropped", () => {
+it("behaves like a Map while it grows and nodes are dropped", async () => {
   const node = fc.integer({ min: 1, max: 60 })
   const entry = fc.record({ node, value: fc.nat(100), child: fc.integer({ min: -50, max: 50 }).filter((n) => n !== 0) })
   const step = fc.oneof({ arbitrary: entry, weight: 200 }, { arbitrary: fc.record({ kept: fc.nat(60) }), weight: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 3_000, size: "max" }), (steps) => {
       const memory = new Memory()
       const children = new ChildTable(memory)

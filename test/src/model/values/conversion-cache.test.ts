@@ -192,14 +192,14 @@ const compare = ({ make, schema }: Type, choose: Choose): void => {
 
 const keysOf = <Table extends object>(table: Table) => fc.constantFrom(...Object.keys(table) as Array<keyof Table>)
 
-it("converts and encodes random instances as their Schemas do, also after a mutation", () => {
+it("converts and encodes random instances as their Schemas do, also after a mutation", async () => {
   const wrappers = fc.array(keysOf(WRAPPERS), { minLength: 1, maxLength: 3 })
   const choices = fc.noShrink(fc.noBias(fc.infiniteStream(fc.nat())))
   const property = fc.property(keysOf(LEAVES), wrappers, choices, (leaf, names, numbers) => {
     const choose: Choose = (...options) => options[numbers.next().value % options.length]
     compare(names.reduce((item, name) => WRAPPERS[name](item), LEAVES[leaf]), choose)
   })
-  fc.assert(property, { ...replay, numRuns: models(400) })
+  await fc.assert(property, { ...replay, numRuns: models(400) })
 })
 
 it("does not cache a class with its own codec, even where the variable's Schema does not mention the class", () => {

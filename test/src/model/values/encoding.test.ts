@@ -68,20 +68,20 @@ const shuffled = (value: unknown): unknown => {
 }
 
 describe("the encoding", () => {
-  slow("is canonical: two values have the same encoding if and only if they are equal", () => {
-    fc.assert(
+  slow("is canonical: two values have the same encoding if and only if they are equal", async () => {
+    await fc.assert(
       fc.property(value, value, (one, other) => {
         expect(encode(one) === encode(other)).toBe(equal(one, other))
       }),
       { numRuns: 2_000 },
     )
-    fc.assert(fc.property(value, (one) => {
+    await fc.assert(fc.property(value, (one) => {
       expect(encode(shuffled(one))).toBe(encode(one))
     }))
   })
 
-  slow("is prefix-free: no encoding begins with another one", () => {
-    fc.assert(
+  slow("is prefix-free: no encoding begins with another one", async () => {
+    await fc.assert(
       fc.property(value, value, (one, other) => {
         const [first, second] = [encode(one), encode(other)]
         expect(second.startsWith(first)).toBe(first === second)
@@ -161,9 +161,9 @@ describe("the structural equalities", () => {
     ),
   }))
 
-  it("isSameValue agrees with the encoding, also for snapshots", () => {
+  it("isSameValue agrees with the encoding, also for snapshots", async () => {
     const seen = { equal: 0, different: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.tuple(value, value), fc.tuple(small, small)), ([one, other]) => {
         const isEqual = encode(one) === encode(other)
         seen[isEqual ? "equal" : "different"]++
@@ -174,10 +174,10 @@ describe("the structural equalities", () => {
     )
   })
 
-  it("agree on plain data, except that isSameInOrder sees the order of keys", () => {
+  it("agree on plain data, except that isSameInOrder sees the order of keys", async () => {
     const seen = { same: 0, reordered: 0, different: 0 }
     const pairs = fc.oneof(fc.tuple(small, small), small.map((one) => [one, shuffled(one)]))
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, ([one, other]) => {
         const isEqual = isSameValue(one, other)
         const isInOrder = isEqual && inspect(one) === inspect(other)

@@ -18,24 +18,26 @@ const values = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 })).value
 
-it("gives two values the same ID if and only if they have the same encoding, snapshots included", () => {
-  fc.assert(fc.property(fc.array(values, { maxLength: 30 }), fc.infiniteStream(fc.boolean()), (all, coinFlips) => {
-    const table = new HashConser(new Memory())
-    const other = new HashConser(new Memory())
-    const names = new Map<string, number>()
-    const taken = new Set<number>()
-    for (const value of all) {
-      const given = coinFlips.next().value === true ? snapshot([value])[0] : value
-      // An interner must ignore the ID that another one has cached on the value.
-      if (coinFlips.next().value === true) other.name(given, encode)
-      const encoded = encode(value)
-      const name = table.name(given, encode)
-      const known = names.get(encoded)
-      expect(known ?? (taken.has(name) ? "that of another" : name)).toBe(name)
-      names.set(encoded, name)
-      taken.add(name)
-    }
-  }))
+it("gives two values the same ID if and only if they have the same encoding, snapshots included", async () => {
+  await fc.assert(
+    fc.property(fc.array(values, { maxLength: 30 }), fc.infiniteStream(fc.boolean()), (all, coinFlips) => {
+      const table = new HashConser(new Memory())
+      const other = new HashConser(new Memory())
+      const names = new Map<string, number>()
+      const taken = new Set<number>()
+      for (const value of all) {
+        const given = coinFlips.next().value === true ? snapshot([value])[0] : value
+        // An interner must ignore the ID that another one has cached on the value.
+        if (coinFlips.next().value === true) other.name(given, encode)
+        const encoded = encode(value)
+        const name = table.name(given, encode)
+        const known = names.get(encoded)
+        expect(known ?? (taken.has(name) ? "that of another" : name)).toBe(name)
+        names.set(encoded, name)
+        taken.add(name)
+      }
+    }),
+  )
 })
 
 it.each([2, 40])("identifies a Map of %i equal object keys by its entries, in any order", (size) => {

@@ -14,8 +14,8 @@ const shortest = <A>(
   }
 }
 
-it("shrinks a list to exactly the needed items", () => {
-  fc.assert(
+it("shrinks a list to exactly the needed items", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(9)), fc.array(fc.nat(9), { maxLength: 3 }), (list, needs) => {
       const isEnough = (part: ReadonlyArray<number>) => {
         // Tests whether `needs` is a subsequence.

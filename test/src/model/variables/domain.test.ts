@@ -155,9 +155,10 @@ describe("the values of a finite Schema", () => {
       Result.succeed(true),
       Result.fail("no"),
     ]],
-    ["a suspended Schema", Schema.Tuple([Schema.suspend(() => Schema.suspend(() => Schema.Boolean))]), [[false], [
-      true,
-    ]]],
+    ["a suspended Schema", Schema.Tuple([Schema.suspend(() => Schema.suspend(() => Schema.Boolean))]), [
+      [false],
+      [true],
+    ]],
     [
       "template literals",
       Schema.TemplateLiteral(["a", Schema.Literals(["x", 1]), Schema.TemplateLiteral(["-", "b"])]),
@@ -198,8 +199,8 @@ describe("the values of a finite Schema", () => {
     expect(listed(Point).map(({ double }) => double)).toEqual([2, 2, 4, 4])
   })
 
-  slow("satisfy the Schema, and are distinct", () => {
-    fc.assert(fc.property(schema, (schema) => {
+  slow("satisfy the Schema, and are distinct", async () => {
+    await fc.assert(fc.property(schema, (schema) => {
       const found = listed(schema)
       expect(found.every(Schema.is(schema))).toBe(true)
       expect(new Set(found.map(encode)).size).toBe(found.length)
@@ -397,8 +398,8 @@ describe("small domains", () => {
     expect(majorities(names("a", 17))).toHaveLength(24_310)
   })
 
-  it("of majorities are minimal, distinct and pairwise intersecting", () => {
-    fc.assert(fc.property(fc.integer({ min: 1, max: 7 }), (count) => {
+  it("of majorities are minimal, distinct and pairwise intersecting", async () => {
+    await fc.assert(fc.property(fc.integer({ min: 1, max: 7 }), (count) => {
       const quorums = majorities(range(1, count))
       expect(quorums.every((one) => quorums.every((other) => one.some((member) => other.includes(member))))).toBe(true)
       expect(quorums.every((quorum) => quorum.length === Math.floor(count / 2) + 1)).toBe(true)

@@ -24,8 +24,8 @@ describe("functions", () => {
     >()
   })
 
-  it("are each enumerated exactly once", () => {
-    fc.assert(fc.property(fc.nat(4), fc.nat(4), (keys, count) => {
+  it("are each enumerated exactly once", async () => {
+    await fc.assert(fc.property(fc.nat(4), fc.nat(4), (keys, count) => {
       const found = functions(names("k", keys), Array.from({ length: count }, (_, index) => index))
       expect(found.length).toBe(count ** keys)
       expect(new Set(found.map((f) => JSON.stringify(f))).size).toBe(found.length)

@@ -115,12 +115,15 @@ describe("a reaction", () => {
   })
 
   it("of `ignore` consumes a timer, disables an input, and still completes a restart", () => {
-    const model = modelOf({ faults: { crashRecovery: { total: 1, of: ["p"] } } }, {
-      start: (state) => next(state, setTimer("t")),
-      timers: { t: () => ignore },
-      inputs: { never: input(() => ignore) },
-      restart: () => ignore,
-    })
+    const model = modelOf(
+      { faults: { crashRecovery: { total: 1, of: ["p"] } } },
+      {
+        start: (state) => next(state, setTimer("t")),
+        timers: { t: () => ignore },
+        inputs: { never: input(() => ignore) },
+        restart: () => ignore,
+      },
+    )
     expect(after(model).can).toEqual(["crash(process: p)", "timeout(p.t)"])
     expect(after(model, "timeout(p.t)").s).toMatchObject({ timers: [], state: { p: initial } })
     expect(after(model, "crash(process: p)", "restart(process: p)").s).toMatchObject({
@@ -231,11 +234,10 @@ describe("a process", () => {
 
   it("keeps its durable fields in a crash, resets its volatile ones, and loses its timers", () => {
     const faults = { crashRecovery: { total: 2, each: 1 } }
-    const model = modelOf({ faults }, {
-      ...starts,
-      inputs: oneShot(reply(1)),
-      restart: (state) => next(state, reply(8)),
-    })
+    const model = modelOf(
+      { faults },
+      { ...starts, inputs: oneShot(reply(1)), restart: (state) => next(state, reply(8)) },
+    )
     const { can, s } = after(model, "p.ask", "crash(process: p)")
     expect(s).toMatchObject({
       state: { p: { kept: 1, lost: 5 } },
@@ -253,9 +255,10 @@ describe("a process", () => {
   })
 
   it("may crash mid-step, after writing its state and before executing any command", () => {
-    const model = modelOf({ faults: { crashRecovery: { total: 1, of: ["p"] } }, recording: recordAll }, {
-      inputs: oneShot(send("q", note(1)), setTimer("t"), reply(1)),
-    })
+    const model = modelOf(
+      { faults: { crashRecovery: { total: 1, of: ["p"] } }, recording: recordAll },
+      { inputs: oneShot(send("q", note(1)), setTimer("t"), reply(1)) },
+    )
     expect(after(model).can).toEqual(["crash(process: p)", "p.ask", "p.askAndCrash"])
     const { s } = after(model, "p.askAndCrash")
     expect(s).toMatchObject({
@@ -331,10 +334,10 @@ describe("a process", () => {
   })
 
   it("stops permanently with its whole state intact, and cannot stop while it is down", () => {
-    const model = modelOf({ faults: { crashStop: { total: 2, of: ["p"] }, crashRecovery: { total: 1, of: ["p"] } } }, {
-      ...starts,
-      inputs: oneShot(),
-    })
+    const model = modelOf(
+      { faults: { crashStop: { total: 2, of: ["p"] }, crashRecovery: { total: 1, of: ["p"] } } },
+      { ...starts, inputs: oneShot() },
+    )
     const { can, s } = after(model, "p.ask", "stop(process: p)")
     expect([s.state.p, s.lost.p, s.timers, can]).toEqual([{ kept: 1, lost: 1 }, 1, [], []])
     expect(after(model, "crash(process: p)").can).toEqual(["restart(process: p)"])
@@ -342,10 +345,10 @@ describe("a process", () => {
 
   it("handles no event while paused, keeps its timers, and can neither crash nor stop", () => {
     const once = { total: 1, of: ["p"] }
-    const model = modelOf({ faults: { pause: once, crashStop: once, crashRecovery: once } }, {
-      ...starts,
-      inputs: oneShot(),
-    })
+    const model = modelOf(
+      { faults: { pause: once, crashStop: once, crashRecovery: once } },
+      { ...starts, inputs: oneShot() },
+    )
     const { can, s } = after(model, "pause(process: p)")
     expect([can, s.timers.length, s.state.p]).toEqual([["resume(process: p)"], 1, { kept: 0, lost: 5 }])
     expect(after(model, "pause(process: p)", "resume(process: p)").can).toContain("timeout(p.t)")
@@ -509,10 +512,9 @@ describe("the variables", () => {
   it("hold a repeated reply once in `replies`, but twice in the history", () => {
     const twice = modelOf({ recording: recordAll }, { inputs: oneShot(reply(1), reply(1)) })
     const { s } = after(twice, "p.ask")
-    expect([s.replies, recordedTags(s)]).toEqual([[{ _tag: "Reply", from: "p", value: 1 }], [
-      "Chosen",
-      "Replied",
-      "Replied",
-    ]])
+    expect([s.replies, recordedTags(s)]).toEqual([
+      [{ _tag: "Reply", from: "p", value: 1 }],
+      ["Chosen", "Replied", "Replied"],
+    ])
   })
 })

@@ -57,8 +57,8 @@ const toOthers = (description: SystemDescription): SystemDescription => ({
 })
 
 describe("a system that is the only subsystem of another", () => {
-  slow("has the same states, steps and verdicts, up to renaming", () => {
-    fc.assert(
+  slow("has the same states, steps and verdicts, up to renaming", async () => {
+    await fc.assert(
       fc.property(systemDescription, (description) => {
         const { definition } = systemOf(description)
         const alone = checked(randomSystem(description), MAX_STATES)
@@ -76,8 +76,8 @@ describe("a system that is the only subsystem of another", () => {
     )
   })
 
-  it("has the same states and steps if outer processes play all its processes", () => {
-    fc.assert(
+  it("has the same states and steps if outer processes play all its processes", async () => {
+    await fc.assert(
       fc.property(systemDescription, (described) => {
         const description = { ...described, recorded: null, ghosts: {} }
         const { definition } = systemOf(description)
@@ -126,8 +126,8 @@ slowGroup("two independent subsystems", () => {
     return { depth, distinct }
   }
 
-  it("have the product of their state spaces, each with its own faults", () => {
-    fc.assert(
+  it("have the product of their state spaces, each with its own faults", async () => {
+    await fc.assert(
       fc.property(independent, independent, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))
         fc.pre(first.distinct * second.distinct < 4 * MAX_STATES)
@@ -146,12 +146,12 @@ slowGroup("two independent subsystems", () => {
     )
   })
 
-  it("have the product of their state spaces if one fault-free process plays a role in each", () => {
+  it("have the product of their state spaces if one fault-free process plays a role in each", async () => {
     const spared = independent.map((description): SystemDescription => ({
       ...description,
       faults: { crashStop: 0, crashRecovery: 0, replacement: 0, pause: 0 },
     }))
-    fc.assert(
+    await fc.assert(
       fc.property(spared, spared, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))
         fc.pre(first.distinct * second.distinct < 4 * MAX_STATES)
@@ -237,7 +237,7 @@ describe("a process whose roles have wires between them", () => {
     }
   }
 
-  it("behaves like a direct implementation", () => {
+  it("behaves like a direct implementation", async () => {
     // The process without composition discards the replies that it passes on.
     capturedWarnings()
     const chatty = systemDescription.map((description): SystemDescription => ({
@@ -258,7 +258,7 @@ describe("a process whose roles have wires between them", () => {
       ghosts: {},
     }))
     let wired = 0
-    fc.assert(
+    await fc.assert(
       fc.property(chatty, chatty, (one, other) => {
         const a = subsystem("a", systemOf(one).definition, { p: "both" })
         const b = subsystem("b", systemOf(other).definition, { p: "both" })
@@ -313,9 +313,11 @@ describe("a process that plays several roles", () => {
     observed: ["charged"],
     exhausted: ({ charged }) => charged > 2,
   })
-  const clerk = composedProcess({ taker, payer }, {
-    "payer.charge": { taker: ({ price }) => price > 0 ? { price } : undefined },
-  }, { mayIgnore: ["payer.charge"] })
+  const clerk = composedProcess(
+    { taker, payer },
+    { "payer.charge": { taker: ({ price }) => price > 0 ? { price } : undefined } },
+    { mayIgnore: ["payer.charge"] },
+  )
   const deliver = (message: typeof Message.Type, from = "ann", state = clerk.start.state) =>
     react("clerk", clerk, state, { _tag: "Message", message }, { now: 0, from })
 
@@ -351,9 +353,10 @@ describe("a process that plays several roles", () => {
     expect(Object.keys(clerk.timers)).toEqual(["taker.bank"])
     expect(Object.keys(clerk.inputs)).toEqual(["payer.audit"])
     expect(clerk.observed).toEqual(["payer.charged"])
-    expect([clerk.durable, clerk.volatile].map((fields) => Object.keys(fields))).toEqual([["payer.charged"], [
-      "taker.taken",
-    ]])
+    expect([clerk.durable, clerk.volatile].map((fields) => Object.keys(fields))).toEqual([
+      ["payer.charged"],
+      ["taker.taken"],
+    ])
     expect(clerk.exhausted?.({ "taker.taken": 0, "payer.charged": 3 })).toBe(true)
     const due = (timer: string) => timer === "taker.bank"
     expect(react("clerk", clerk, clerk.start.state, { _tag: "Timer", timer: "taker.bank" }, { now: 0, isDue: due }))
@@ -386,10 +389,13 @@ describe("a process that plays several roles", () => {
     )
     const circle = composedProcess({ payer }, { "payer.audit": { payer: () => ({}) } })
     expect(() =>
-      react("clerk", circle, { "payer.charged": 0 }, { _tag: "Message", message: { _tag: "Paid" } }, {
-        now: 0,
-        from: "bank",
-      })
+      react(
+        "clerk",
+        circle,
+        { "payer.charged": 0 },
+        { _tag: "Message", message: { _tag: "Paid" } },
+        { now: 0, from: "bank" },
+      )
     )
       .toThrow("is in a cycle of wires: its replies trigger its own inputs forever")
     const eager = taking.process({

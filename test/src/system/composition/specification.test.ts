@@ -62,10 +62,10 @@ const remarksOn = (model: AnyModel, options: CheckOptions = {}) => {
   return remarks
 }
 
-it("reports a refinement as checked if and only if the evidence names it and it holds", () => {
+it("reports a refinement as checked if and only if the evidence names it and it holds", async () => {
   const turns = fc.subarray([1, 2, 3], { minLength: 1 })
   const named = fc.constantFrom("refines", "refines", "anything", "of another specification")
-  fc.assert(
+  await fc.assert(
     fc.property(turns, turns, named, (allowed, real, named) => {
       const own = dials()
       const of = named === "of another specification" ? dials() : own

@@ -41,10 +41,10 @@ const scenarios = fc.record({
   search: fc.constantFrom("bfs", "dfs", "symbolic"),
 })
 
-slow("reports exactly the commands that a handler creates and does not return", () => {
+slow("reports exactly the commands that a handler creates and does not return", async () => {
   const printed = capturedWarnings()
   const seen = { warned: 0, silent: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(scenarios, ({ calls, handler, ignores, isEmbedded, isRole, search }) => {
       const run = () => calls.flatMap(([[, create], isReturned]) => [create()].flat().filter(() => isReturned))
       const on = (name: string) => ({ isDone }: { readonly isDone: boolean }) => {

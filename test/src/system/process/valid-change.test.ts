@@ -21,11 +21,11 @@ const edited = (value: any, [choice, ...path]: ReadonlyArray<number>, leaf: unkn
   return copy
 }
 
-it("a change is accepted only if the whole value satisfies the Schema", () => {
+it("a change is accepted only if the whole value satisfies the Schema", async () => {
   const leaf = fc.constantFrom<unknown>(3, 0.5, "b", "absent", undefined, null, [], [1], {}, { n: 3 })
   const [isValidChange, is] = [validChange(Field), Schema.is(Field)]
   const seen = { valid: 0, invalid: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 3 }), leaf, (path, leaf) => {
       const after = edited(valid, path, leaf)
       seen[is(after) ? "valid" : "invalid"]++

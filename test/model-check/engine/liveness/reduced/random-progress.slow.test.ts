@@ -26,7 +26,7 @@ const REMARKS = {
 
 const trials = fc.noShrink(fc.noBias(fc.record({ seed: fc.integer(), slice: fc.constantFrom(0, Infinity, Infinity) })))
 
-it("never contradicts the unreduced search", () => {
+it("never contradicts the unreduced search", async () => {
   const counts: { [label: string]: number } = {}
   const count = (label: string) => counts[label] = 1 + (counts[label] ?? 0)
   const agrees = fc.property(trials, ({ seed, slice }) => {
@@ -71,6 +71,6 @@ it("never contradicts the unreduced search", () => {
     ...["bag", "set", "fifo", "long", "one long", "synchronous", "clock", "pair", "tokens", "1 groups", "2 groups"],
     ...["view", "violated", ...Object.keys(REMARKS)],
   ]
-  fc.assert(agrees, reaching(all ? 4_000 : 240, sameCount(wanted, 4), () => counts))
+  await fc.assert(agrees, reaching(all ? 4_000 : 240, sameCount(wanted, 4), () => counts))
   expect(counts["incomplete"] ?? 0).toBeLessThan((counts["holds"] + counts["violated"]) / 10)
 }, 3_600_000)

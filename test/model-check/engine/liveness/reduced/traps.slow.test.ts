@@ -93,10 +93,11 @@ const SYSTEMS: { [title: string]: () => AnyModel } = {
   "faults keep one dead message from arriving": () => {
     const inputs = { go: due(input(({ n }) => n === 0 ? next({ n: 1 }, dead, setTimer("done")) : ignore)) }
     const faults = { crashRecovery: { total: "unbounded", of: ["q"] } }
-    const sending = pair({ inputs, timers: { done: move(1, 2) } }, {}, {
-      faults,
-      network: unordered({ partitions: "unbounded" }),
-    })
+    const sending = pair(
+      { inputs, timers: { done: move(1, 2) } },
+      {},
+      { faults, network: unordered({ partitions: "unbounded" }) },
+    )
     return timersWhen(reaches(sending, "p", 2), "quiet", isQuiet)
   },
   "a channel delivers only its dead messages": () => {
@@ -170,14 +171,18 @@ const finishes = (name: string) => token.action((s) => s.holder === name && { do
 
 const PLAIN: { [title: string]: () => AnyModel } = {
   "one name starves, while another is served in the same orbit": () =>
-    passing({
-      take: fair(token.action({ c }, (s, { c }) => s.holder === "nobody" && { holder: c }), "weak"),
-      release: fair(token.action(() => ({ holder: "nobody" })), "weak"),
-    }, { properties: { goal: token.infinitelyOften({ c }, (s, { c }) => s.holder === c) } }),
+    passing(
+      {
+        take: fair(token.action({ c }, (s, { c }) => s.holder === "nobody" && { holder: c }), "weak"),
+        release: fair(token.action(() => ({ holder: "nobody" })), "weak"),
+      },
+      { properties: { goal: token.infinitelyOften({ c }, (s, { c }) => s.holder === c) } },
+    ),
   "a goal alternates between the names": () =>
-    passing({ pass: fair(token.action({ c }, (s, { c }) => s.holder === c && { holder: other(c) }), "weak") }, {
-      properties: { goal: token.leadsToAlways({ c }, (s, { c }) => s.holder === c, (s, { c }) => s.holder === c) },
-    }),
+    passing(
+      { pass: fair(token.action({ c }, (s, { c }) => s.holder === c && { holder: other(c) }), "weak") },
+      { properties: { goal: token.leadsToAlways({ c }, (s, { c }) => s.holder === c, (s, { c }) => s.holder === c) } },
+    ),
   "the names fulfil their obligations in turns": () =>
     passing({
       act: fair(token.action({ c }, (s, { c }) => s.holder === c ? { holder: other(c) } : { done: true }), "weak"),
@@ -190,13 +195,15 @@ const PLAIN: { [title: string]: () => AnyModel } = {
   "only one name's action is fair": () =>
     passing({ "c1 ends": fair(finishes("c1"), "weak"), "c2 ends": finishes("c2") }),
   "only one name has a fair group": () =>
-    passing({ "c1 ends": finishes("c1"), "c2 ends": finishes("c2") }, {
-      fairness: { "c1 works": { actions: ["c1 ends"], strength: "weak" } },
-    }),
+    passing(
+      { "c1 ends": finishes("c1"), "c2 ends": finishes("c2") },
+      { fairness: { "c1 works": { actions: ["c1 ends"], strength: "weak" } } },
+    ),
   "a recurring goal is met only at first": () =>
-    passing({ end: token.action(() => ({ done: true })) }, {
-      properties: { goal: token.infinitelyOften((s) => !s.done) },
-    }),
+    passing(
+      { end: token.action(() => ({ done: true })) },
+      { properties: { goal: token.infinitelyOften((s) => !s.done) } },
+    ),
 }
 
 it.each(Object.entries({ ...SYSTEMS, ...PLAIN }))("finds the lasso if %s", (_, model) => {

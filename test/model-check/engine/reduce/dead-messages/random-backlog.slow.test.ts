@@ -33,7 +33,7 @@ const trials = fc.noShrink(fc.noBias(fc.record({
   reduction: fc.constantFrom("reduce", "reduceAll", "decoupled"),
 })))
 
-it("finds the verdicts, local states, steps and deadlocks of the unreduced search", () => {
+it("finds the verdicts, local states, steps and deadlocks of the unreduced search", async () => {
   const counts: { [label: string]: number } = {}
   const agrees = fc.property(trials, ({ backlog, reduction, seed }) => {
     let seen = new Set<string>()
@@ -65,5 +65,5 @@ it("finds the verdicts, local states, steps and deadlocks of the unreduced searc
     for (const label of labels) counts[label] = 1 + (counts[label] ?? 0)
   })
   const wanted = ["bag", "fifo", "crashRecovery", "pause", "partitions", "holds", "violated", "decoupled", "symmetric"]
-  fc.assert(agrees, reaching(all ? 400 : 60, sameCount(wanted, 3), () => counts))
+  await fc.assert(agrees, reaching(all ? 400 : 60, sameCount(wanted, 3), () => counts))
 }, 3_600_000)

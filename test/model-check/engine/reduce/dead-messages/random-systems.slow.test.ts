@@ -41,10 +41,10 @@ const expectBehaviour = (model: AnyModel, { steps }: Trace): void => {
   expect(compiled.plain(state)).toEqual(steps.at(-1)!.state)
 }
 
-it("finds the verdicts, local states, steps and deadlocks of the unreduced search", () => {
+it("finds the verdicts, local states, steps and deadlocks of the unreduced search", async () => {
   const counts = new Map<string, number>()
   const count = (what: string) => void counts.set(what, 1 + (counts.get(what) ?? 0))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noShrink(fc.noBias(fc.integer())), (seed) => {
       let seen = new Set<string>()
       const { hasTwins, kind, model, pick } = randomProtocol(seed, (text) => void seen.add(text))

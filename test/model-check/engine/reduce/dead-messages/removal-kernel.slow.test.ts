@@ -52,10 +52,10 @@ it.each([
       return safetyModel(model(constants))
     },
   },
-])("gives identical reports with and without the kernel on $kind", ({ make, runs }) => {
+])("gives identical reports with and without the kernel on $kind", async ({ make, runs }) => {
   const removeDead = vi.spyOn(Kernel.prototype, "removeDead")
   let steps = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noShrink(fc.noBias(fc.nat())), thresholds, (seed, low) => {
       lower(low)
       const model = make(seed)

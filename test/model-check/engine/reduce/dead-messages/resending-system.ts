@@ -125,9 +125,11 @@ export const resendingSystem = (seed: number, spy: (seen: string) => void): Rese
     states: always((s: any) => seen(textOf(s))),
     steps: step((before: any, after: any) => seen(encode([before.state.p, after.state.p]))),
     ends: deadlockFree((s: any) => seen(`ends ${textOf(s)}`), ends),
-    ...pick({ safe: always((s: any) => !condition(s)) }, { possible: reachable(condition) }, {
-      live: deadlockFree(() => false, ends),
-    }),
+    ...pick(
+      { safe: always((s: any) => !condition(s)) },
+      { possible: reachable(condition) },
+      { live: deadlockFree(() => false, ends) },
+    ),
   }
   return { model: model(properties), kind, outage, hasTwins: shape === "twins" }
 }

@@ -23,7 +23,7 @@ const textOf = (s: any, names: ReadonlyArray<string>): string =>
 
 const withTwinsSwapped = (text: string): string => text.replaceAll(/\b[qr]\b/g, (name) => name === "q" ? "r" : "q")
 
-it("reaches exactly the unreduced search's tuples of local states, and replays a path to the last", () => {
+it("reaches exactly the unreduced search's tuples of local states, and replays a path to the last", async () => {
   const spies = { eager: vi.spyOn(EagerSteps.prototype, "after"), signal: vi.spyOn(Signals.prototype, "has") }
   onTestFinished(() => void vi.restoreAllMocks())
   const counts: { [label: string]: number } = {}
@@ -53,5 +53,5 @@ it("reaches exactly the unreduced search's tuples of local states, and replays a
     }
   })
   const wanted = sameCount(["eager", "signal", "symmetric eager", "symmetric signal"], 8)
-  fc.assert(agrees, reaching(all ? 1_000 : 160, wanted, () => counts))
+  await fc.assert(agrees, reaching(all ? 1_000 : 160, wanted, () => counts))
 }, 3_600_000)

@@ -109,19 +109,22 @@ it("checks all cases of a step after which the mapping reads more", () => {
 })
 
 it("checks a torn step as one step", () => {
-  const { model } = systemOf({
-    p: { inputs: { ping: input(({ n }) => n === 0 ? next({ n: 1 }, send("q", { _tag: "Ping" })) : ignore) } },
-    q: { receive: { Ping: () => ignore } },
-  }, { faults: { crashRecovery: 1 } })
+  const { model } = systemOf(
+    {
+      p: { inputs: { ping: input(({ n }) => n === 0 ? next({ n: 1 }, send("q", { _tag: "Ping" })) : ignore) } },
+      q: { receive: { Ping: () => ignore } },
+    },
+    { faults: { crashRecovery: 1 } },
+  )
   const whole = changing((s) => s.state.p.n + (s.status.p === "up" ? 0 : 2), (from, to) => from !== 0 || to !== 3)
   expect(checked(model({ whole }))).toMatchObject({ verdict: "violated", isDecoupled: true })
 })
 
 it("leaves a mapping that reads messages to the ordinary search, which then checks losses", () => {
-  const { model } = systemOf({
-    p: { start: (s) => next(s, send("q", { _tag: "Ping" })) },
-    q: { receive: { Ping: () => next({ n: 1 }) } },
-  }, { network: unordered({ loss: 1 }) })
+  const { model } = systemOf(
+    { p: { start: (s) => next(s, send("q", { _tag: "Ping" })) }, q: { receive: { Ping: () => next({ n: 1 }) } } },
+    { network: unordered({ loss: 1 }) },
+  )
   const isLost = (s: any) => Number(s.state.q.n === 0 && !s.network.some({ to: "q" }))
   expect(checked(model({ never: changing(isLost, () => false) })))
     .toMatchObject({ verdict: "violated", said: expect.stringContaining("never reads messages") })
@@ -144,10 +147,10 @@ it("leaves a mapping that reads the crash budget to the ordinary search, whateve
 })
 
 it("reports no step that is forbidden only because products do not track deliveries", () => {
-  const { model } = systemOf({
-    p: { start: (s) => next(s, send("q", { _tag: "Ping" })) },
-    q: { receive: { Ping: () => next({ n: 1 }) } },
-  }, { network: unordered({ duplication: "unbounded" }) })
+  const { model } = systemOf(
+    { p: { start: (s) => next(s, send("q", { _tag: "Ping" })) }, q: { receive: { Ping: () => next({ n: 1 }) } } },
+    { network: unordered({ duplication: "unbounded" }) },
+  )
   const mapped = (s: any) => s.state.q.n + 2 * Number(s[UNDELIVERED].size === 0)
   const { deadlockFree } = systemOf({ p: {} })
   expect(checked(model({ together: changing(mapped, (_, to) => to === 3), ends: deadlockFree(() => true) })).verdict)
