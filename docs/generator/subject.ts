@@ -9,7 +9,6 @@ import type { ConstantsOf } from "../../model-check/suite-definition/constant.ts
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { tracked } from "../../model-check/suite-definition/used-constants.ts"
 import type { AnyModel } from "../../src/index.ts"
-import { getOrInsert } from "../../src/model/values/lookup.ts"
 import type { ProofConditions, ProofSummary } from "../../src/system/proof/summary.ts"
 import type { Role } from "./algorithm/roles.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
@@ -63,7 +62,7 @@ export const provedOf = ({ proofs = [] }: Pick<Subject, "proofs">) => {
 const models = new WeakMap<Configuration, { readonly model: AnyModel; readonly used: ConstantsOf }>()
 
 const built = (configuration: Configuration) =>
-  getOrInsert(models, configuration, () => {
+  models.getOrInsertComputed(configuration, () => {
     const { constants, used } = tracked(configuration.constants)
     return { model: configuration.model(constants), used: used() }
   })

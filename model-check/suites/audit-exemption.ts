@@ -4,7 +4,6 @@
  * @module
  */
 import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
-import { getOrInsert } from "../../src/model/values/lookup.ts"
 import type { Configuration, Suite } from "../suite-definition/suite.ts"
 
 /** Exempts all configurations of a shipped suite from the audits. */
@@ -13,7 +12,7 @@ export const withoutAudits = (suite: Suite): Suite => {
   const exempted = new Map<Configuration["model"], Configuration["model"]>()
   const configurations = suite.configurations.map(({ model, ...others }) => ({
     ...others,
-    model: getOrInsert(exempted, model, () => (constants) => orderIndependent(model(constants))),
+    model: exempted.getOrInsertComputed(model, () => (constants) => orderIndependent(model(constants))),
   }))
   return { ...suite, configurations }
 }

@@ -5,7 +5,6 @@
  */
 import type { AnyModel } from "../../src/model/model.ts"
 import { systemPartsOf, withSystemParts } from "../../src/model/system-parts.ts"
-import { getOrInsert } from "../../src/model/values/lookup.ts"
 import type { Expected } from "../suite-definition/expected.ts"
 import type { Configuration } from "../suite-definition/suite.ts"
 import { suite as define } from "./measured-suite.ts"
@@ -48,7 +47,10 @@ export const suite: typeof define = (definition) => {
     ...defined,
     configurations: defined.configurations.map((configuration) => ({
       ...configuration,
-      model: getOrInsert(marked, configuration.model, () => (constants) => asShipped(configuration.model(constants))),
+      model: marked.getOrInsertComputed(
+        configuration.model,
+        () => (constants) => asShipped(configuration.model(constants)),
+      ),
       expected: withScheduler(configuration.expected),
     })),
   }

@@ -11,7 +11,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../model/values/lookup.ts"
 import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import type { Entry } from "./witness.ts"
@@ -171,7 +170,7 @@ export const checkCausalRegisters = (
   const writeByEntry = new Map<number, Write>()
   const parts = new Map<string | undefined, ReadonlyArray<Array<Write>>>()
   const partOf = ({ operation }: Entry): ReadonlyArray<Array<Write>> =>
-    getOrInsert(parts, object.part?.(operation), () => threads.map(() => []))
+    parts.getOrInsertComputed(object.part?.(operation), () => threads.map(() => []))
   let entry = 0
   for (const [process, thread] of threads.entries()) {
     for (const recorded of thread) {

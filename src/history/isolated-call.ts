@@ -11,7 +11,6 @@
  * @module
  */
 import { isProgrammingError } from "../model/caught-error.ts"
-import { getOrInsert } from "../model/values/lookup.ts"
 import { FEW_VALUES, Inventory, inventoryOf } from "./inventory.ts"
 import { type Container, copyJson, isContainer } from "./json-copy.ts"
 
@@ -25,7 +24,7 @@ const viewOf = (original: Container, spend: (cost: number) => true, costOfKeys =
     spend(1)
     const value = original[key]
     return isContainer(value) && Object.hasOwn(original, key)
-      ? getOrInsert(parts, key, () => viewOf(value, spend))
+      ? parts.getOrInsertComputed(key, () => viewOf(value, spend))
       : value
   }
   const write = (): true => spend(Infinity)

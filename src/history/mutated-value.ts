@@ -8,7 +8,6 @@
 import { Data } from "effect"
 import { isSameValue } from "../model/values/encoding.ts"
 import { isSameInOrder } from "../model/values/insertion-order.ts"
-import { getOrInsert } from "../model/values/lookup.ts"
 import { isObject, isPlain } from "../model/values/plain.ts"
 import { show } from "../model/values/show.ts"
 import { copyOf, hasStandIns, hidesMutableValue, originalOf, type Snapshot } from "../model/values/snapshots.ts"
@@ -145,7 +144,7 @@ export const dependsOnLostIdentity = (
   const mutated = new Map<object, Set<object>>()
   const collect = (part: object): void => {
     const original = originalOf(part)
-    if (original !== undefined) getOrInsert(mutated, original, () => new Set()).add(part)
+    if (original !== undefined) mutated.getOrInsertComputed(original, () => new Set()).add(part)
   }
   // A result may be circular or unreadable, since only `step` sees it.
   attempt(() => replaced(inputs, collect))
@@ -156,7 +155,7 @@ export const dependsOnLostIdentity = (
     if (!mutated.has(part)) return undefined
     const copy = () => copyOf(part, (inner) => replaced(inner, renew))
     // An object with a single stand-in has kept its aliases.
-    return mutated.get(part)!.size === 1 ? getOrInsert(copies, part, copy) : copy()
+    return mutated.get(part)!.size === 1 ? copies.getOrInsertComputed(part, copy) : copy()
   }
   const outcomeWith = (arrange = (original: unknown) => original): Outcome | undefined =>
     // The object may reject the contents that they have now.

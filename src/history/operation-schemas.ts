@@ -6,7 +6,6 @@
  */
 import { Schema } from "effect"
 import { nearest, typoCandidates } from "../model/validation/nearest.ts"
-import { getOrInsert } from "../model/values/lookup.ts"
 import { show } from "../model/values/show.ts"
 import type { Fields } from "./registers.ts"
 
@@ -44,8 +43,7 @@ const requiredFields = new WeakMap<Schema.Struct.Fields, ReadonlyArray<string>>(
 
 /** The first required field that a tagged value lacks. */
 const missingField = (value: object, fields: Schema.Struct.Fields): string | undefined => {
-  const required = getOrInsert(
-    requiredFields,
+  const required = requiredFields.getOrInsertComputed(
     fields,
     () => Object.keys(fields).filter((name) => name !== "_tag" && !fields[name].ast.context?.isOptional),
   )
@@ -87,15 +85,10 @@ const fieldTests = new WeakMap<Schema.Struct.Fields, ReadonlyArray<readonly [str
 const fieldError = (value: object, cases: Cases): string | undefined => {
   const tag = tagOf(value) as string
   const { fields } = cases[tag]
-  const tests = getOrInsert(
-    fieldTests,
-    fields,
-    // The tag has selected these fields, so it needs no test.
-    () =>
-      Object.keys(fields).filter((name) => name !== "_tag").map((
-        name,
-      ) => [name, Schema.is(fields[name] as Schema.Top)]),
-  )
+  const tests = fieldTests.getOrInsertComputed(fields, () =>
+    Object.keys(fields).filter((name) => name !== "_tag").map((
+      name,
+    ) => [name, Schema.is(fields[name] as Schema.Top)]))
   const wrong = tests.find(([name, is]) => {
     if (!(name in value)) return false
     const field = (value as { readonly [name: string]: unknown })[name]
@@ -139,8 +132,7 @@ const plans = new WeakMap<Cases, ReadonlyMap<string, ReturnType<typeof planOf>>>
  */
 export const operationCheck = ({ operations, owners }: OperationSchemas): (operation: any) => string | undefined => {
   const firstKeys = new Map<string, unknown>()
-  const byTag = getOrInsert(
-    plans,
+  const byTag = plans.getOrInsertComputed(
     operations,
     () => new Map(Object.entries(operations).map(([tag, { fields }]) => [tag, planOf(fields)])),
   )
@@ -155,7 +147,7 @@ export const operationCheck = ({ operations, owners }: OperationSchemas): (opera
       // Other values, such as the handle of a lock, are no names.
       if (typeof key !== "string" && typeof key !== "number") continue
       if (KEY_FIELDS.some((read) => !unread.includes(read) && operation[read] === key)) continue
-      const first = getOrInsert(firstKeys, owners ? `${owners.get(operation._tag)} ${name}` : name, () => key)
+      const first = firstKeys.getOrInsertComputed(owners ? `${owners.get(operation._tag)} ${name}` : name, () => key)
       if (first === key) continue
       return `the field ${name} is ${show(key)} here, but ${show(first)} earlier. If it names separate objects, ` +
         "use independentObjects and the field object; otherwise rename it"

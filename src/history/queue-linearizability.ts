@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { getOrInsert, partitionPoint } from "../model/values/lookup.ts"
+import { partitionPoint } from "../model/values/lookup.ts"
 import { isBuiltIn } from "./built-in.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
@@ -182,8 +182,8 @@ export const unmatchedDequeues = (
       const effect = queued(operation, answer === ANY_RESULT ? undefined : answer)
       if (effect?._tag !== "Put" && effect?._tag !== "Taken") continue
       const value = interner.of(part === undefined ? effect.value : [part(operation), effect.value])
-      if (effect._tag === "Put") getOrInsert(put, value, () => []).push(invoked)
-      else getOrInsert(taken, isShared ? value : `${value} ${thread}`, () => []).push({ entry, until: returned })
+      if (effect._tag === "Put") put.getOrInsertComputed(value, () => []).push(invoked)
+      else taken.getOrInsertComputed(isShared ? value : `${value} ${thread}`, () => []).push({ entry, until: returned })
     }
   }
   for (const from of put.values()) from.sort((one, other) => one - other)

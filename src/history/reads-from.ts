@@ -4,7 +4,6 @@
  * @module
  */
 import { Data } from "effect"
-import { getOrInsert } from "../model/values/lookup.ts"
 import { show } from "../model/values/show.ts"
 import { QueryChangesState } from "./object-errors.ts"
 import type { SequentialObject } from "./sequential-object.ts"
@@ -50,7 +49,7 @@ export const readsFrom = (
   const interner = new ValueInterner()
   const parts = new Map<string | undefined, Partition>()
   const empty = (): Partition => ({ states: [object.initial], writes: [INITIAL_WRITE], answers: new Map() })
-  const partOf = (operation: unknown): Partition => getOrInsert(parts, part?.(operation), empty)
+  const partOf = (operation: unknown): Partition => parts.getOrInsertComputed(part?.(operation), empty)
   const queries: Array<number> = []
   for (const [index, { answer, operation }] of entries.entries()) {
     if (isQuery(operation)) {
@@ -75,7 +74,7 @@ export const readsFrom = (
   for (const index of queries) {
     const { answer, operation } = entries[index]
     const { answers, states, writes } = partOf(operation)
-    const writeByResult = getOrInsert(answers, interner.of(operation), () => {
+    const writeByResult = answers.getOrInsertComputed(interner.of(operation), () => {
       const found = new Map<number, number>()
       for (const [at, state] of states.entries()) {
         const [after, answer] = object.apply(state, operation)

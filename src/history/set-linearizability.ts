@@ -10,7 +10,6 @@
 import { groupBy } from "../model/validation/runtime-support.ts"
 import { encode } from "../model/values/encoding.ts"
 import { maximum, minimum } from "../model/values/extremes.ts"
-import { getOrInsert } from "../model/values/lookup.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import type { ZoneVerdict } from "./zones.ts"
@@ -30,7 +29,7 @@ const classified = (entries: ReadonlyArray<Entry>) => {
   for (const [entry, { answer, operation }] of entries.entries()) {
     const [{ _tag: tag, value }, result] = [Object(operation), Object(answer?.result)]
     if (answer !== undefined && answer !== ANY_RESULT && result._tag !== `${tag}Ok`) return undefined
-    if (tag === "Add") getOrInsert(adds, encode(value), () => []).push(entry)
+    if (tag === "Add") adds.getOrInsertComputed(encode(value), () => []).push(entry)
     else if (Array.isArray(result.values)) {
       reads.push({ entry, values: new Set(result.values.map((member: unknown) => encode(member))) })
     } else return undefined

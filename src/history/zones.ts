@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { getOrInsert, partitionPoint } from "../model/values/lookup.ts"
+import { partitionPoint } from "../model/values/lookup.ts"
 import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import type { Entry } from "./witness.ts"
@@ -77,7 +77,7 @@ export const orderBlocks = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray
     // A backward zone that lies within a forward zone would interrupt that block.
     const before = forwardZones[index - 1]
     if (before !== undefined && block.answered < before.invoked) return pair(before, block)
-    getOrInsert(backwardZones, index, () => []).push(block)
+    backwardZones.getOrInsertComputed(index, () => []).push(block)
   }
   const inOrder = Array.from(
     { length: forwardZones.length + 1 },

@@ -11,7 +11,6 @@ import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { withoutProperties } from "../../model-check/suite-definition/witness.ts"
 import type { PreliminaryCheck } from "../../model-check/suites/size-plan.ts"
 import type { AnyModel } from "../../src/index.ts"
-import { getOrInsert } from "../../src/model/values/lookup.ts"
 import { type Bug, planted } from "./planted-bug.ts"
 
 /** Ends at the first violation, without shrinking its counterexample, which would take long. */
@@ -43,6 +42,6 @@ const propertyNames = new Map<PreliminaryCheck, ReadonlyArray<string>>()
 /** Puts the configurations first that have the property which a bug is known to violate. */
 export const likeliestFirst = (rows: ReadonlyArray<PreliminaryCheck>, property: string): Array<PreliminaryCheck> => {
   const hasProperty = (row: PreliminaryCheck): boolean =>
-    getOrInsert(propertyNames, row, () => Object.keys(row.model(row.constants).properties)).includes(property)
+    propertyNames.getOrInsertComputed(row, () => Object.keys(row.model(row.constants).properties)).includes(property)
   return [...rows.filter(hasProperty), ...rows.filter((row) => !hasProperty(row))]
 }

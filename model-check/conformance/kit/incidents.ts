@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { counted } from "../../report/text/count.ts"
 import { shortened } from "../../report/text/string.ts"
 import { currentActor } from "../../simulation/base/actor.ts"
@@ -76,7 +75,7 @@ export class Incidents {
     if (execution.seen.deadlockVictim) this.#counts.deadlock++
     // Messages that differ only in ids or numbers count as one.
     for (const [key, [message]] of Map.groupBy(errors.map(messageOf), (text) => text.replaceAll(/\S*\d\S*/g, ""))) {
-      getOrInsert(this.#errors, key, () => ({ message, executions: 0 })).executions++
+      this.#errors.getOrInsertComputed(key, () => ({ message, executions: 0 })).executions++
     }
   }
 }

@@ -5,7 +5,6 @@
  */
 import type { HandlerWatcher } from "../../../src/model/reduction/generated.ts"
 import { isImmutable } from "../../../src/model/values/immutable-cache.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { isObject } from "../../../src/model/values/plain.ts"
 
 /** The handler calls of one model's generated actions. */
@@ -20,8 +19,8 @@ export class ConsultedHandlers implements HandlerWatcher {
   consult(process: string, from: string | undefined, state: unknown, event: object): void {
     this.any = true
     if (!isObject(state) || !isImmutable(state) || !isImmutable(event)) return void (this.isNew = true)
-    const events = getOrInsert(this.#seen, state, () => new WeakMap<object, Set<string>>())
-    const pairs = getOrInsert(events, event, () => new Set<string>())
+    const events = this.#seen.getOrInsertComputed(state, () => new WeakMap<object, Set<string>>())
+    const pairs = events.getOrInsertComputed(event, () => new Set<string>())
     if (pairs.size < pairs.add(JSON.stringify([process, from])).size) this.isNew = true
   }
 

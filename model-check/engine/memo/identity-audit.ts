@@ -29,7 +29,6 @@
 import type { ModelCall } from "../../../src/model/errors.ts"
 import { markImmutableCopy } from "../../../src/model/values/immutable-cache.ts"
 import { knownInstances } from "../../../src/model/values/instance.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { isObject } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
 import { type Constants, givenArguments } from "../state/constants.ts"
@@ -136,7 +135,10 @@ function* aliasingPatterns(constants: Constants): Iterable<Variation> {
     const made: Array<{ readonly choice: number; readonly isLast: boolean }> = []
     const vary: Variation = (value, at) => {
       if (!isObject(value)) return value
-      const equals = getOrInsert(groups, at.owner.encode(value), () => [constants.find(value, at)].filter(isObject))
+      const equals = groups.getOrInsertComputed(
+        at.owner.encode(value),
+        () => [constants.find(value, at)].filter(isObject),
+      )
       const choice = choices[made.length] ?? 0
       made.push({ choice, isLast: choice >= equals.length })
       if (choice < equals.length) return equals[choice]

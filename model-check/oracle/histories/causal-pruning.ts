@@ -6,7 +6,6 @@
  */
 import { NONE, type Recorded, type Transitions } from "../../../src/history/transitions.ts"
 import type { Entry } from "../../../src/history/witness.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 
 /** The position of a replica: its process's progress, the updates of others that it may still apply, and its state. */
 export interface ReplicaPosition {
@@ -108,8 +107,7 @@ export class IsolatedReplica {
   #overwriting(entry: Entry): ReadonlyArray<{ readonly process: number; readonly index: number }> {
     const transitions = this.#transitions
     const kind = transitions.cachedKindOf(entry)
-    return getOrInsert(
-      this.#overwritingFor,
+    return this.#overwritingFor.getOrInsertComputed(
       kind,
       () =>
         this.#threads.flatMap((thread, process) =>

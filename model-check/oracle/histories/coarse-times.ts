@@ -6,7 +6,6 @@
  * @module
  */
 import type { TimeUnit } from "../../../src/history/sequential-object.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Evidence } from "./evidence.ts"
 import type { Operations, RecordedOperation } from "./recorded-operation.ts"
 
@@ -37,8 +36,8 @@ const countTied = (recorded: ReadonlyArray<Timed>): number => {
   const starting = new Map<number, Set<string>>()
   const ending = new Map<number, Set<string>>()
   for (const { invoked, outcome, process } of recorded) {
-    getOrInsert(starting, invoked, () => new Set()).add(process)
-    if (outcome._tag === "Ok") getOrInsert(ending, outcome.at, () => new Set()).add(process)
+    starting.getOrInsertComputed(invoked, () => new Set()).add(process)
+    if (outcome._tag === "Ok") ending.getOrInsertComputed(outcome.at, () => new Set()).add(process)
   }
   const hasOther = (processes: Set<string> | undefined, own: string): boolean =>
     processes !== undefined && (processes.size > 1 || !processes.has(own))

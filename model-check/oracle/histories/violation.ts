@@ -5,7 +5,6 @@
  */
 import { findMalformed, operationSchemasOf } from "../../../src/history/operation-schemas.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Criterion, JudgedObject } from "./consistency.ts"
 import { conflictIn, type Core, coreOf, coreOfConflict, coreOfWindow, type Subproblem } from "./core.ts"
 import type { InconsistentHistory } from "./history-verdict.ts"
@@ -56,8 +55,7 @@ const expectedAfter = (object: JudgedObject, before: Operations): (operation: un
   return (operation) => {
     if ("step" in object && object.answers === undefined) return undefined
     const part = object.part?.(operation)
-    const states = getOrInsert(
-      byPart,
+    const states = byPart.getOrInsertComputed(
       part,
       () => statesAfter(object, before.filter((one) => object.part?.(one.operation) === part)),
     )

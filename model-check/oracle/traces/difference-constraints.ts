@@ -6,7 +6,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 
 /** A point in time. */
 export interface Point {
@@ -56,9 +55,9 @@ export class DifferenceConstraints {
   eliminate(isOld: (point: Point) => boolean): void {
     const [later, earlier] = [new Map<Point, Map<Point, number>>(), new Map<Point, Set<Point>>()]
     const link = (from: Point, to: Point, by: number): void => {
-      const known = getOrInsert(later, from, () => new Map<Point, number>())
+      const known = later.getOrInsertComputed(from, () => new Map<Point, number>())
       known.set(to, Math.max(by, known.get(to) ?? -Infinity))
-      if (isOld(to)) getOrInsert(earlier, to, () => new Set()).add(from)
+      if (isOld(to)) earlier.getOrInsertComputed(to, () => new Set()).add(from)
     }
     for (const from of this.#points) {
       if (isOld(from) || from.later.some(([to]) => isOld(to))) { for (const [to, by] of from.later) link(from, to, by) }

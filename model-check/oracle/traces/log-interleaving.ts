@@ -8,7 +8,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"
@@ -284,7 +283,9 @@ export class LogInterleaving {
     const { instances } = this.#compiled.transitions
     for (; this.#indexed < instances.length; this.#indexed++) {
       const instance = instances[this.#indexed]
-      for (const member of instance.elementFields) getOrInsert(this.#instancesByMember, member, () => []).push(instance)
+      for (const member of instance.elementFields) {
+        this.#instancesByMember.getOrInsertComputed(member, () => []).push(instance)
+      }
     }
     const takers = this.#instancesByMember.get(field) ?? []
     return takers.some(({ call: { callee } }) => event.isAction(callee.name, callee.parameters))

@@ -5,7 +5,6 @@
  */
 import { Result, Schema, SchemaAST } from "effect"
 import { typoCandidates } from "../../../src/model/validation/nearest.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import { values } from "../../../src/model/variables/domain.ts"
 import { showValue } from "../../report/text/value.ts"
@@ -29,7 +28,7 @@ interface DomainCache {
 const domains = new WeakMap<Domain, DomainCache>()
 
 const cacheOf = (domain: Domain): DomainCache =>
-  getOrInsert(domains, domain, () => ({
+  domains.getOrInsertComputed(domain, () => ({
     values: Array.isArray(domain)
       ? domain
       : Result.getOrUndefined(values(domain as Schema.Schema<unknown>, { maxSize: MAX_ENUMERATED })),

@@ -6,7 +6,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Layout } from "../../engine/state/layout.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Expected, Reading } from "./expected-event.ts"
@@ -20,7 +19,7 @@ const tests = new WeakMap<CompiledModel, WeakMap<Expected, Test>>()
 const slotsOf = new WeakMap<Layout, ReadonlyMap<string, number>>()
 
 const slotsByPath = (layout: Layout): ReadonlyMap<string, number> =>
-  getOrInsert(slotsOf, layout, () =>
+  slotsOf.getOrInsertComputed(layout, () =>
     new Map(
       layout.slots.flatMap(({ path, place }, slot) =>
         place === undefined ? [[JSON.stringify(path.map(String)), slot] as const] : []
@@ -46,18 +45,20 @@ export const withReading = (
 const partTest = ({ layout }: CompiledModel, slot: number, matches: (value: unknown) => boolean): Test => {
   const cache = new Map<number | string, boolean>()
   const field = layout.valueField[slot]
-  if (field >= 0) return (state) => getOrInsert(cache, state[field], () => matches(layout.value(field, state[field])))
+  if (field >= 0) {
+    return (state) => cache.getOrInsertComputed(state[field], () => matches(layout.value(field, state[field])))
+  }
   return (state) => {
     // A field of a bag counts the copies of its member.
     const members = layout.elementFields[slot].flatMap((field) => Array<number>(state[field] ?? 0).fill(field))
-    return getOrInsert(cache, members.join(), () => matches(members.map((field) => layout.elementOf(field))))
+    return cache.getOrInsertComputed(members.join(), () => matches(members.map((field) => layout.elementOf(field))))
   }
 }
 
 /** Whether a state matches the logged state of an event. */
 export const isAsLogged = (compiled: CompiledModel, expected: Expected, state: CompiledState): boolean => {
   if (expected.parts.length === 0) return true
-  const cache = getOrInsert(tests, compiled, () => new WeakMap<Expected, Test>())
+  const cache = tests.getOrInsertComputed(compiled, () => new WeakMap<Expected, Test>())
   const known = cache.get(expected)
   if (known !== undefined) return known(state)
   const slots = slotsByPath(compiled.layout)

@@ -12,7 +12,6 @@
  * @module
  */
 import { maximum } from "../../../src/model/values/extremes.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { DISABLED } from "../../engine/abi.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
@@ -99,7 +98,7 @@ export class ParikhBounds {
         this.#needed.add(kind)
         this.#runs.clear()
       }
-      const counts = owner === undefined ? common : getOrInsert(own, owner, () => new Map())
+      const counts = owner === undefined ? common : own.getOrInsertComputed(owner, () => new Map())
       counts.set(kind, (counts.get(kind) ?? 0) + 1)
     }
     const isNeeded = (action: number) =>

@@ -7,7 +7,6 @@
  * @module
  */
 import { encode } from "../../../src/model/values/encoding.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { json } from "./agreement.ts"
@@ -50,7 +49,7 @@ export class StepKinds {
   /** Adds an event. Returns whether the known kinds have changed. */
   add(expected: Expected): boolean {
     const { action, parameters = {} } = expected.event
-    const patterns = getOrInsert(this.#patterns, String(action), () => new Map())
+    const patterns = this.#patterns.getOrInsertComputed(String(action), () => new Map())
     const text = encode(json(parameters))
     if (patterns.has(text)) return false
     patterns.set(text, { expected, kind: this.#kindOf([action, parameters]) })
@@ -94,7 +93,7 @@ export class StepKinds {
 
   #kindOf(pattern: unknown): StepKind {
     const text = this.#names.signature(NO_NAME, pattern, "")
-    const kind = getOrInsert(this.#numbers, text, () => this.#numbers.size)
+    const kind = this.#numbers.getOrInsertComputed(text, () => this.#numbers.size)
     // A pattern with a wildcard has no owner.
     const [owner] = hasWildcard(pattern) ? [] : this.#names.occurringIn(pattern)
     return { kind, owner }

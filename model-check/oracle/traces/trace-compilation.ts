@@ -9,7 +9,6 @@
  */
 import type { AnyModel } from "../../../src/model/model.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { mergedFindings } from "../../engine/memo/audit-findings.ts"
 import type { VaryingLocations } from "../../engine/state/varying-locations.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
@@ -54,7 +53,7 @@ export class TraceCompilation {
   add({ event: { action }, sampled }: Expected): void {
     const names = Object.keys(sampled)
     if (typeof action !== "string" || names.length === 0) return
-    for (const name of names) getOrInsert(this.#sampled, action, () => new Set()).add(name)
+    for (const name of names) this.#sampled.getOrInsertComputed(action, () => new Set()).add(name)
     const key = encode([action, sampled])
     // Insertion order is that of the last use.
     this.#arguments.delete(key)

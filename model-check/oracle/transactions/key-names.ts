@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { InvalidHistory } from "../histories/recorded-operation.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
@@ -17,7 +16,7 @@ export const keyNames = () => {
   return (key: unknown, reject: (reason: string) => never): string => {
     if (Object(key) === key || key === undefined) reject(`a key must be a string or a number, but is ${show(key)}`)
     const name = String(key)
-    const first = getOrInsert(spellings, name, () => key)
+    const first = spellings.getOrInsertComputed(name, () => key)
     if (typeof first !== typeof key) {
       reject(`a key is recorded both as ${show(first)} and as ${show(key)}; use one type for it`)
     }

@@ -7,7 +7,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { InvalidHistory } from "../histories/recorded-operation.ts"
 import type { Anomaly, AnomalyName, Phenomenon } from "./anomaly.ts"
 import { guarantees, type IsolationLevel } from "./isolation-level.ts"
@@ -193,7 +192,7 @@ const observeWriter = (found: Findings, version: Version, updates: Map<Version, 
   const read = key.reads[reads - 1]
   // Only a transaction's first write replaces what it read, and only a snapshot forbids two to replace one version.
   if (!found.hasSnapshots || ownBefore !== undefined || read?.reader !== writer) return
-  const other = getOrInsert(updates, read.version, () => version)
+  const other = updates.getOrInsertComputed(read.version, () => version)
   if (other === version) return
   const text = `T${other.writer} and T${writer} both read ${readText(read)} from ${key.name}; then T${other.writer} ` +
     `${wrote(other)} ${show(other.value)} to it and T${writer} ${show(value)}, neither seeing the other's write`

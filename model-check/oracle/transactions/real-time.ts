@@ -6,7 +6,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Dependency, DependencyGraph } from "./dependency-graph.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
 
@@ -69,7 +68,7 @@ export const withRealTime = (
   transactions.forEach(({ steps }, index) => {
     for (const key of perKey ? new Set(steps.map(({ key }) => key)) : [undefined]) {
       // The key is added in any case, since the order of the keys decides which cycle is reported.
-      const numbers = getOrInsert(users, key, () => [])
+      const numbers = users.getOrInsertComputed(key, () => [])
       if (committed[index] === 1) numbers.push(index)
     }
   })

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { InvalidHistory } from "../histories/recorded-operation.ts"
 import type { RecordedTransaction, TransactionStep, TransactionValue } from "./recorded-transaction.ts"
 
@@ -96,8 +95,7 @@ export const versionedKeys = (transactions: ReadonlyArray<RecordedTransaction>):
   const keys = new Map<string, ReturnType<typeof versionedKey>>()
   transactions.forEach(({ outcome, steps }, index) => {
     for (const step of steps) {
-      const key = getOrInsert(
-        keys,
+      const key = keys.getOrInsertComputed(
         step.key,
         () => versionedKey(step.key, step._tag === "Append" || step._tag === "ReadList"),
       )

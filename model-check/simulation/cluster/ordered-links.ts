@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Actor, Lane } from "../base/actor.ts"
 import type { Packet } from "./transport.ts"
 
@@ -22,13 +21,16 @@ export class OrderedLinks {
 
   /** Fixes the position of a packet, which a partition or a turn may withhold before it enters its lane. */
   sent(packet: Packet): void {
-    getOrInsert(this.#positions, packet, () => this.#positions.size)
+    this.#positions.getOrInsertComputed(packet, () => this.#positions.size)
   }
 
   /** The lane on which a packet arrives; or nothing if a later one has overtaken it, so that it must be lost. */
   enter(packet: Packet): Lane | undefined {
-    const links = getOrInsert(this.#links, packet.caller, () => new Map<string, Link>())
-    const link = getOrInsert(links, `${packet.kind} ${packet.callee.name}`, (): Link => ({ lane: [], entered: 0 }))
+    const links = this.#links.getOrInsertComputed(packet.caller, () => new Map<string, Link>())
+    const link = links.getOrInsertComputed(`${packet.kind} ${packet.callee.name}`, (): Link => ({
+      lane: [],
+      entered: 0,
+    }))
     const position = this.#positions.get(packet)!
     if (position < link.entered) return undefined
     link.entered = position

@@ -8,7 +8,6 @@
  */
 import { type Agent, ClientRequest, createServer, type IncomingMessage, type ServerResponse } from "node:http"
 import { isIPv6, type Socket } from "node:net"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Actor } from "../base/actor.ts"
 import { controllerOf } from "../remote/controller.ts"
 import { assumeWholeBody, exchange, type HttpServer, type Upload } from "../remote/http-call.ts"
@@ -113,8 +112,8 @@ const connect = (route: Route, request: Request, agent: AnyAgent, closed: () => 
 const enqueue = (route: Route, request: Request, agent: AnyAgent): void => {
   const limit = Math.min(agent.maxSockets ?? Infinity, agent.maxTotalSockets ?? Infinity)
   if (limit === Infinity) return connect(route, request, agent, () => {})
-  const byAgent = getOrInsert(queues, route.actor, () => new Map())
-  const queue = getOrInsert(getOrInsert(byAgent, agent, () => new Map()), route.url.origin, () => [])
+  const byAgent = queues.getOrInsertComputed(route.actor, () => new Map())
+  const queue = byAgent.getOrInsertComputed(agent, () => new Map()).getOrInsertComputed(route.url.origin, () => [])
   const start = inCurrentContext(() =>
     connect(route, request, agent, () => {
       queue.splice(queue.indexOf(start), 1)

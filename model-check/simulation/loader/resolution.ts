@@ -9,7 +9,6 @@ import { createRequire, isBuiltin } from "node:module"
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { resolveAsTypeScript } from "../../project/typescript-imports.ts"
 
 /** Selects among the `exports` of a package. */
@@ -94,4 +93,4 @@ const cache = new Map<string, string>()
 export const resolve = (specifier: string, from: string, condition: Condition): string =>
   isBuiltin(specifier)
     ? builtIn(specifier)
-    : getOrInsert(cache, `${condition} ${from} ${specifier}`, () => search(specifier, from, condition))
+    : cache.getOrInsertComputed(`${condition} ${from} ${specifier}`, () => search(specifier, from, condition))

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { type Definition, describe, OWN_PATH } from "./catalog.ts"
 import { type ClockUse, clockUsesOf, embeddedIn } from "./clock-uses.ts"
 import { resolverOf } from "./names.ts"
@@ -131,7 +130,7 @@ export const reachIn = (definitions: ReadonlyArray<Definition>): Follow => {
   const resolve = resolverOf(definitions)
   const settings = definitions.filter(({ kind }) => kind === "setting")
   const parsed = new Map<Definition, ReturnType<typeof parse>>()
-  const parsedOf = (definition: Definition) => getOrInsert(parsed, definition, () => parse(definition))
+  const parsedOf = (definition: Definition) => parsed.getOrInsertComputed(definition, () => parse(definition))
   const runBy = (tokens: Tokens, path: SearchPath): ReadonlyArray<Definition> => [
     ...tokens.flatMap((_, index) => resolve(tokens, index, path).filter((one) => runs(tokens, index, one))),
     ...INSERTS_ANYWHERE.test(outlineOf(tokens))

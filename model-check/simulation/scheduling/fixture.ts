@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
 import { Knowledge } from "./facts.ts"
 import { Timeline } from "./timeline.ts"
@@ -49,7 +48,7 @@ export class Fixture {
 
   /** The state that a higher layer keeps in the fixture, as one instance of a class. */
   part<A>(Part: new(fixture: Fixture) => A): A {
-    return getOrInsert(this.#parts, Part, () => new Part(this)) as A
+    return this.#parts.getOrInsertComputed(Part, () => new Part(this)) as A
   }
 
   /** Adds a warning, unless it has that one already. */

@@ -6,7 +6,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { mix, mixText } from "../base/hash.ts"
 import { type FaultProfile, NO_FAULTS, type Rates } from "./fault-profile.ts"
 
@@ -91,7 +90,7 @@ export class Sample {
   }
 
   stream(name: string): RandomStream {
-    return getOrInsert(this.#streams, name, () => new RandomStream(mixText(this.plan.seed, name)))
+    return this.#streams.getOrInsertComputed(name, () => new RandomStream(mixText(this.plan.seed, name)))
   }
 
   /** Draws the rates from a profile. */

@@ -5,7 +5,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Footprint } from "./happens-before.ts"
 
 /** `lock` is a read that takes or tests row locks, or a write that is not committed yet. */
@@ -70,7 +69,7 @@ export class TableParts {
     const read = 2n << BigInt(process * READERS + (call >>> 0) % READERS)
     const parts = { read, lock: read | 1n, write: (1n << BigInt(width)) - 1n }
     return uses.flatMap((use) => plainUses(use, process, processes)).reduce((all, { how, table }) => {
-      const index = getOrInsert(this.#indices, table, () => this.#indices.size + 2)
+      const index = this.#indices.getOrInsertComputed(table, () => this.#indices.size + 2)
       return all | parts[how] << BigInt(index * width)
     }, 0n)
   }

@@ -10,7 +10,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Network } from "../remote/connection.ts"
 import type { TableUse } from "../scheduling/tables.ts"
 
@@ -35,7 +34,7 @@ const MAX_SUBJECTS = 256
 
 const partOf = (network: Network, side: "client" | "server", subject: unknown): TableUse => {
   const known = network.redisParts[side]
-  return { table: `redis ${side} ${getOrInsert(known, subject, () => known.size)}`, how: "write" }
+  return { table: `redis ${side} ${known.getOrInsertComputed(subject, () => known.size)}`, how: "write" }
 }
 
 /** The uses of a client's write to a connection. */

@@ -17,7 +17,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Actor, PendingEvent } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
 import type { Execution } from "../execution/execution.ts"
@@ -116,7 +115,7 @@ export class PoolDemand {
       for (const process of execution.population.processes) {
         const { history, order } = process
         const heldAmong = (holders: ReadonlyArray<History>): number => holders.filter((one) => one === history).length
-        const { mayHaveForeignCall, progress, shapes } = getOrInsert(logs, history, () => new CallLog()).update(
+        const { mayHaveForeignCall, progress, shapes } = logs.getOrInsertComputed(history, () => new CallLog()).update(
           calls.filter(({ actor }) => actor.history === history),
           heldAmong(servers.flatMap(({ holders }) => holders)),
           hadWaiter,
@@ -126,7 +125,7 @@ export class PoolDemand {
           raise(this.#peaks, server, total)
           for (const shape of isRunnable(process, execution) ? [] : shapes) {
             const point = `${server} ${order} ${progress} ${shape}`
-            if (getOrInsert(this.#held, point, () => own) !== own) this.#contended.add(server)
+            if (this.#held.getOrInsertComputed(point, () => own) !== own) this.#contended.add(server)
           }
           // Otherwise sequential statements would seem concurrent, and would never commute in a full pool.
           for (const shape of mayHaveForeignCall ? [] : [ANY_CALL, ...shapes]) {

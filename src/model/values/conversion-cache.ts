@@ -17,7 +17,6 @@
  */
 import { BigDecimal, Chunk, DateTime, Duration, Equal, HashMap, HashSet, Option, Result, Schema } from "effect"
 import { isView } from "./collection-view.ts"
-import { getOrInsert } from "./lookup.ts"
 import type { PlainForm } from "./plain-form.ts"
 import { hasExtraProperties, hasOnlyEnumerableStrings, hasOwnData, isObject, isPlain } from "./plain.ts"
 
@@ -158,7 +157,10 @@ export class ConversionCache {
     const prototype: object = Object.getPrototypeOf(instance)
     const known = this.#readers.get(prototype)
     if (known !== undefined) return known
-    return getOrInsert(this.#readers, prototype, () => this.#hasStandardCodecs(instance) && readerOf(instance) || null)
+    return this.#readers.getOrInsertComputed(
+      prototype,
+      () => this.#hasStandardCodecs(instance) && readerOf(instance) || null,
+    )
   }
 
   #find(instance: object): Node | undefined {

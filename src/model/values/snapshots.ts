@@ -7,7 +7,6 @@
  * @module
  */
 import { isSameInOrder, rebuilt, unchanged } from "./insertion-order.ts"
-import { getOrInsert } from "./lookup.ts"
 import { hasOnlyEnumerableStrings, INSPECT, isPlain } from "./plain.ts"
 
 const CONTAINERS = new Set<unknown>([Array.prototype, Set.prototype, Map.prototype, Date.prototype])
@@ -29,8 +28,7 @@ const privateMembers = new WeakMap<object, boolean>()
 /** Whether a class or one of its ancestors uses a `#private` member. Only its source text reveals that. */
 const hasPrivateMembers = (prototype: object | null): boolean =>
   prototype !== null &&
-  getOrInsert(
-    privateMembers,
+  privateMembers.getOrInsertComputed(
     prototype,
     () => PRIVATE_READ.test(String(prototype.constructor)) || hasPrivateMembers(Object.getPrototypeOf(prototype)),
   )

@@ -7,7 +7,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../model/values/lookup.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 
 /** The factor that a timer reaches without any late response. */
@@ -37,7 +36,7 @@ export class Backoff {
     if (!Object.hasOwn(this.#responses, timer)) return
     const timers = this.#ofInstance.get(instance) ?? new Map<string, Growth>()
     this.#ofInstance.set(instance, timers)
-    const growth = getOrInsert(timers, timer, () => ({ factor: 1, hasLateResponse: false }))
+    const growth = timers.getOrInsertComputed(timer, () => ({ factor: 1, hasLateResponse: false }))
     if (growth.factor < MAX_SILENT_FACTOR || growth.hasLateResponse) growth.factor *= 2
     growth.hasLateResponse = false
   }
