@@ -30,7 +30,7 @@ import type { Job, Report, Task } from "./worker.ts"
  */
 export class SolverMissing extends Data.TaggedError("SolverMissing")<{}> {
   override get message(): string {
-    return "proofs need the package z3-solver; install it with: npm install --save-dev z3-solver@5.2.0"
+    return "proofs need the package z3-solver; install it with: npm install --save-dev z3-solver@5.5.0"
   }
 }
 

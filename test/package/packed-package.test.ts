@@ -323,7 +323,7 @@ describe("installed into an empty folder", () => {
     expect(await execute(process.execPath, [main, "prove", ...core], folder)).toEqual({
       status: 2,
       output: "touchstone: proofs need the package z3-solver; install it with: " +
-        "npm install --save-dev z3-solver@5.2.0\n",
+        "npm install --save-dev z3-solver@5.5.0\n",
     })
     // A copy, so that the other tests still run without the solver.
     const project = join(folder, "proved")
