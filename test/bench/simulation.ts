@@ -10,6 +10,7 @@
 import * as fc from "fast-check"
 import { median } from "simple-statistics"
 import { simulate, type SimulationOptions } from "../../model-check/simulation/index.ts"
+import { runDetails } from "../support/run-details.ts"
 
 /** The part of a `World` that both tools provide. */
 interface Stage {
@@ -83,7 +84,7 @@ const withScheduler = async (race: Race, seed: number, numRuns = LIMIT): Promise
     await scheduler.waitFor(Promise.all(processes))
     return check()
   })
-  const details = await fc.check(property, { seed, numRuns, endOnFailure: true })
+  const details = await runDetails(property, { seed, numRuns, endOnFailure: true })
   return details.failed ? details.numRuns : Infinity
 }
 

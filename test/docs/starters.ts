@@ -78,9 +78,9 @@ export const loadStarter = async (protocol: string, seed: number, maxRuns = Infi
     toBe: (expected: unknown) => assert.equal(actual, expected),
     toEqual: (expected: unknown) => assert.deepEqual(actual, expected),
   })
-  const sample = ([arbitrary, predicate]: Property, { numRuns = 100 } = {}) =>
+  const sample = async ([arbitrary, predicate]: Property, { numRuns = 100 } = {}) =>
     trials.push(
-      ...fc.sample(arbitrary, { seed, numRuns: Math.min(numRuns, maxRuns) }).map((run) => () => predicate(run)),
+      ...(await fc.sample(arbitrary, { seed, numRuns: Math.min(numRuns, maxRuns) })).map((run) => () => predicate(run)),
     )
   const stepsOf: typeof arbitraries.stepsOf = (system, role, options) => {
     definition = system.definition

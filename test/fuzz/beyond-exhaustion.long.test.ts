@@ -112,36 +112,39 @@ const modelOf = (suite: string, configuration: string, constants: object): AnyMo
 }
 
 /** Fails with a shrunk counterexample if a walk violates a property, and also if no walk reaches a witness. */
-const fuzz = (model: AnyModel, enough: number, depth: number): void => {
+const fuzz = async (model: AnyModel, enough: number, depth: number): Promise<void> => {
   const effort = { walks: Math.max(enough, 10_000), enough, depth, seed: replay.seed, shrinks: true }
-  const { counterexample, unreached } = search(model, effort)
+  const { counterexample, unreached } = await search(model, effort)
   expect(counterexample?.toString()).toBeUndefined()
   expect(unreached).toEqual([])
 }
 
 describe("no walk violates a property", () => {
-  it.each(large.filter(isRun))("of %s/%s with %j", (suite, configuration, constants, depth) => {
+  it.each(large.filter(isRun))("of %s/%s with %j", async (suite, configuration, constants, depth) => {
     const model = modelOf(suite, configuration, constants)
     expect(Object.keys(model.properties)).not.toEqual([])
-    fuzz(model, models(100), depth)
+    await fuzz(model, models(100), depth)
   })
 
-  it.each(larger.filter(isRun))("of %s/%s with %j, excluding refinement", (suite, configuration, constants, depth) => {
-    const model = modelOf(suite, configuration, constants)
-    const properties = Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")
-    expect(properties.length).toBeGreaterThan(1)
-    const unrefined = variant(model, model.name, () => ({ properties: Object.fromEntries(properties) }))
-    fuzz(unrefined, models(100), depth)
-  })
+  it.each(larger.filter(isRun))(
+    "of %s/%s with %j, excluding refinement",
+    async (suite, configuration, constants, depth) => {
+      const model = modelOf(suite, configuration, constants)
+      const properties = Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")
+      expect(properties.length).toBeGreaterThan(1)
+      const unrefined = variant(model, model.name, () => ({ properties: Object.fromEntries(properties) }))
+      await fuzz(unrefined, models(100), depth)
+    },
+  )
 })
 
-it("ABD stays safe, but can block, when stops and restarts together affect a majority", () => {
+it("ABD stays safe, but can block, when stops and restarts together affect a majority", async () => {
   const constants = { replicas: 5, writers: 3, writes: 2, readers: 2, reads: 3, crashes: 4, crashing: "all", stops: 2 }
   const model = modelOf("replication/abd-register", "replica-crashes", constants)
   const { answered, ...safety } = model.properties
-  fuzz({ ...model, properties: safety }, models(100), 300)
+  await fuzz({ ...model, properties: safety }, models(100), 300)
   const effort = { walks: 10_000, depth: 300, seed: replay.seed, shrinks: true }
-  const { counterexample } = search({ ...model, properties: { answered: answered } }, effort)
+  const { counterexample } = await search({ ...model, properties: { answered: answered } }, effort)
   // The crash may lose a reply during the step that sends it, or afterwards.
   expect(String(counterexample)).toMatch(/(?:deliverAndCrash|\bcrash\b[^]*loseUnsent)[^]*violates answered/)
 })

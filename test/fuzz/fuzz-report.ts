@@ -25,8 +25,8 @@ const walks = (number = Infinity): string =>
   Number.isFinite(number) ? number.toLocaleString("en") : `more than ${BOUND.toLocaleString("en")}`
 
 /** The row of one seeded bug. */
-const measure = ({ model, name, shortest }: SeededBug): string => {
-  const all = Array.from({ length: SEEDS }, (_, index) => find(model, index + 1, BOUND, index < SHRUNK))
+const measure = async ({ model, name, shortest }: SeededBug): Promise<string> => {
+  const all = await Array.fromAsync({ length: SEEDS }, (_, index) => find(model, index + 1, BOUND, index < SHRUNK))
   const runs = all.map((found) => found?.runs ?? Infinity)
   const shrunk = medianOf(all.flatMap((found) => found?.steps ?? []))
   const found = runs.filter(Number.isFinite).length
@@ -45,8 +45,8 @@ if (unknown !== undefined) {
 } else {
   const chosen = named.length === 0 ? all : all.filter((bug) => named.some((one) => matches(one)(bug)))
   console.log(HEAD)
-  const rows = chosen.map((bug) => {
-    const row = measure(bug)
+  const rows = await Array.fromAsync(chosen, async (bug) => {
+    const row = await measure(bug)
     console.log(row)
     return row
   })

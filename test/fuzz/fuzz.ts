@@ -6,6 +6,7 @@
 import * as fc from "fast-check"
 import { behaviours, type FuzzedBehaviour } from "../../model-check/testing/fast-check/index.ts"
 import type { AnyModel } from "../../src/index.ts"
+import { runDetails } from "../support/run-details.ts"
 
 /** How long to fuzz. */
 export interface Effort {
@@ -30,10 +31,10 @@ export interface Fuzzed {
 }
 
 /** Searches for a violation. */
-export const search = (
+export const search = async (
   model: AnyModel,
   { depth, enough = Infinity, scheduler, seed, shrinks = false, walks }: Effort,
-): Fuzzed => {
+): Promise<Fuzzed> => {
   const arbitrary = behaviours(model, scheduler === undefined ? { depth, guided: true } : { depth, scheduler })
   const unreached = () => Object.keys(arbitrary.reachedBy).filter((name) => arbitrary.reachedBy[name] === 0)
   let made = 0
@@ -44,6 +45,6 @@ export const search = (
     if (!hasFailed && ++made > enough && unreached().length === 0) throw new fc.PreconditionFailure(true)
     return violation === undefined
   })
-  const { counterexample, numRuns } = fc.check(isCorrect, { seed, numRuns: walks, endOnFailure: !shrinks })
+  const { counterexample, numRuns } = await runDetails(isCorrect, { seed, numRuns: walks, endOnFailure: !shrinks })
   return { walks: numRuns, counterexample: counterexample?.[0], unreached: unreached() }
 }

@@ -10,6 +10,7 @@ import { walks } from "../../model-check/engine/walk/walks.ts"
 import { showArguments } from "../../model-check/report/text/value.ts"
 import { traceLines } from "../../model-check/report/trace/trace.ts"
 import type { AnyModel } from "../../src/index.ts"
+import { runDetails } from "../support/run-details.ts"
 
 /** A walk that violates a property. */
 export interface Failing {
@@ -19,18 +20,18 @@ export interface Failing {
 }
 
 /** Searches for a violation in at most `maxWalks` walks of at most `steps` steps, with slow steps or in `bursts`. */
-export const searchGuided = (
+export const searchGuided = async (
   model: AnyModel,
   maxWalks: number,
   steps: number,
   seed: number,
   bursts = false,
-): Failing | undefined => {
+): Promise<Failing | undefined> => {
   const walk = guidedWalks(model, bursts ? { bursts } : { slows: true })
   let failing: Segments = []
   // No bias: small numbers are not special here, and short walks find fewer bugs.
   const numbers = fc.noBias(fc.array(fc.nat(), { minLength: steps + 1, maxLength: steps + 1, size: "max" }))
-  const { failed, numRuns } = fc.check(
+  const { failed, numRuns } = await runDetails(
     fc.property(numbers, (choices) => {
       const walked = walk(choices)
       if (walked.violation !== undefined) failing = walked.segments
@@ -45,7 +46,7 @@ export const searchGuided = (
  * The property that a walk violates nothing. A failure shows the trace and its numbers. These shrink in length and in
  * value, since each smaller number may choose a shorter path.
  */
-const noViolation = (model: AnyModel): fc.IProperty<[Segments]> => {
+const noViolation = (model: AnyModel): fc.Property<[Segments]> => {
   const walk = walks(model)
   return fc.property(fc.array(fc.array(fc.nat())), (segments) => {
     const walked = walk(...segments)
@@ -61,5 +62,5 @@ const noViolation = (model: AnyModel): fc.IProperty<[Segments]> => {
 }
 
 /** Shrinks a walk that fails. */
-export const shrink = (model: AnyModel, segments: Segments): fc.RunDetails<[Segments]> =>
-  fc.check(noViolation(model), { examples: [[segments]], numRuns: 1 })
+export const shrink = (model: AnyModel, segments: Segments): Promise<fc.RunDetails<[Segments]>> =>
+  runDetails(noViolation(model), { examples: [[segments]], numRuns: 1 })

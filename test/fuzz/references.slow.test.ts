@@ -12,14 +12,18 @@ describe.each(Object.entries(PLANS))("fuzzing %s with fast-check", (name, { dept
   const suite = suites.find((suite) => suite.name === name)!
   const effort = { walks: MAX_RUNS, depth, seed: replay.seed }
 
-  it(`${fuzzedSize(suite)} satisfy ${fuzzedProperties(suite).join(", ")}, and reach every witness`, () => {
-    const { counterexample, unreached, walks } = search(fuzzedModel(suite), { ...effort, enough: RUNS, shrinks: true })
+  it(`${fuzzedSize(suite)} satisfy ${fuzzedProperties(suite).join(", ")}, and reach every witness`, async () => {
+    const { counterexample, unreached, walks } = await search(fuzzedModel(suite), {
+      ...effort,
+      enough: RUNS,
+      shrinks: true,
+    })
     expect(counterexample?.toString()).toBeUndefined()
     expect(unreached).toEqual([])
     expect(walks).toBeGreaterThanOrEqual(RUNS)
   })
 
-  it("finds the shallowest bug that violates one of the fuzzed invariants", () => {
+  it("finds the shallowest bug that violates one of the fuzzed invariants", async () => {
     const { properties } = fuzzedModel(suite)
     const [{ constants, model, property }] = suite.configurations.flatMap(({ expected, ...configuration }) =>
       expected.verdict === "violated" && properties[expected.property]?.about === "states"
@@ -27,7 +31,10 @@ describe.each(Object.entries(PLANS))("fuzzing %s with fast-check", (name, { dept
         : []
     ).toSorted((one, other) => one.steps - other.steps)
     const broken = model(constants)
-    const { counterexample } = search({ ...broken, properties: { [property]: broken.properties[property] } }, effort)
+    const { counterexample } = await search(
+      { ...broken, properties: { [property]: broken.properties[property] } },
+      effort,
+    )
     expect(counterexample?.violation?.property).toBe(property)
   })
 })
@@ -36,8 +43,9 @@ const systems = suites.filter((suite) => suite.name in PLANS && obstacleToDirect
 
 it.each(systems.map((suite) => [suite.name, suite] as const))(
   "fuzzing %s in rounds finds no violation",
-  (name, suite) => {
+  async (name, suite) => {
     const effort = { walks: models(RUNS), depth: PLANS[name].depth, seed: replay.seed, shrinks: true }
-    expect(search(fuzzedModel(suite), { ...effort, scheduler: "rounds" }).counterexample?.toString()).toBeUndefined()
+    const { counterexample } = await search(fuzzedModel(suite), { ...effort, scheduler: "rounds" })
+    expect(counterexample?.toString()).toBeUndefined()
   },
 )

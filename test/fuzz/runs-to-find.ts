@@ -96,9 +96,14 @@ export interface Found {
  * Searches for a violation in at most `bound` walks. A value outside its variable's domain is one too, as it violates
  * `TypeOK` in TLA+; it ends the search without a count, so it is reported with the whole bound.
  */
-export const find = (model: AnyModel, seed: number, bound: number, shrinks: boolean): Found | undefined => {
+export const find = async (
+  model: AnyModel,
+  seed: number,
+  bound: number,
+  shrinks: boolean,
+): Promise<Found | undefined> => {
   try {
-    const { counterexample, walks } = search(model, { walks: bound, depth: STEPS, seed, shrinks })
+    const { counterexample, walks } = await search(model, { walks: bound, depth: STEPS, seed, shrinks })
     return counterexample && { runs: walks, steps: shrinks ? counterexample.steps.length - 1 : undefined }
   } catch (error) {
     if (!(error instanceof ValueOutsideDomain)) throw error

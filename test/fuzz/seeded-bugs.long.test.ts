@@ -4,8 +4,11 @@ import { searchGuided, shrink } from "./guided-walks.ts"
 import { MISSED, MISSED_BY_GUIDED_WALKS, SEED } from "./known-misses.ts"
 import { amongFive, find, type SeededBug, seededBugs, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
 
-it("the fuzzer finds all seeded bugs but the known misses within 10,000 walks", { timeout: 1_800_000 }, () => {
-  const results = seededBugs().map(({ model, name }) => ({ name, found: find(model, SEED, 10_000, false) }))
+it("the fuzzer finds all seeded bugs but the known misses within 10,000 walks", { timeout: 1_800_000 }, async () => {
+  const results = await Array.fromAsync(seededBugs(), async ({ model, name }) => ({
+    name,
+    found: await find(model, SEED, 10_000, false),
+  }))
   const missed = results.filter(({ found }) => found === undefined).map(({ name }) => name)
   expect(missed.toSorted(), "unless the fuzzer has regressed, update MISSED in known-misses.ts").toEqual(MISSED)
   const early = results.filter(({ found }) => found !== undefined && found.runs <= 300)
@@ -23,27 +26,28 @@ describe("with five replicas, guidedWalks finds", () => {
     ].includes(name)
   const variants = amongFive()
 
-  it("all seeded bugs but the known misses within 3,000 walks, and replays them", { timeout: 1_800_000 }, () => {
-    const missed = variants.filter((bug) => {
+  it("all seeded bugs but the known misses within 3,000 walks, and replays them", { timeout: 1_800_000 }, async () => {
+    const missed: Array<string> = []
+    for (const bug of variants) {
       const bursts = takesBursts(bug)
-      const found = searchGuided(bug.model, 3_000, STEPS_AMONG_FIVE[Number(bursts)], SEED, bursts)
+      const found = await searchGuided(bug.model, 3_000, STEPS_AMONG_FIVE[Number(bursts)], SEED, bursts)
       expect(found === undefined || walks(bug.model)(...found.segments).violation !== undefined, `${bug.name}`).toBe(
         true,
       )
-      return found === undefined
-    })
+      if (found === undefined) missed.push(bug.name)
+    }
     expect(
-      missed.map(({ name }) => name).toSorted(),
+      missed.toSorted(),
       "unless the walks have regressed, update MISSED_BY_GUIDED_WALKS in known-misses.ts",
     ).toEqual(MISSED_BY_GUIDED_WALKS)
   })
 })
 
-describe("a walk that fails", () => {
+describe("a walk that fails", async () => {
   const model = seededBugs().find(({ name }) => name === "tla/two-phase/sabotage-one-missing-2-rms")?.model
   if (model === undefined) throw new Error("there is no such sabotage")
-  const { segments } = searchGuided(model, 1_000, 59, 1) ?? { segments: [] }
-  const { counterexample, errorInstance } = shrink(model, segments)
+  const { segments } = await searchGuided(model, 1_000, 59, 1) ?? { segments: [] }
+  const { counterexample, errorInstance } = await shrink(model, segments)
   const [first, ...lines] = errorInstance instanceof Error ? errorInstance.message.split("\n") : []
 
   it("prints as a trace, and shrinks to a shortest one", () => {

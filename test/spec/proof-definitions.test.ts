@@ -40,7 +40,7 @@ const agreement = <Args extends ReadonlyArray<unknown>>(
   real: (...args: Args) => unknown,
   simple: (...args: NoInfer<Args>) => unknown,
   all: fc.Arbitrary<NoInfer<Args>>,
-): fc.IProperty<[any]> => {
+): fc.Property<[any]> => {
   const defined = (args: Args): unknown => {
     try {
       return simple(...args)

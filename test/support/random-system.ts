@@ -211,7 +211,7 @@ const anything = fc.record({
   ),
   /** For each ghost variable: the processes that have it, and its number of values. */
   ghosts: fc.dictionary(
-    fc.constantFrom(...GHOSTS),
+    fc.constantFrom<string>(...GHOSTS),
     fc.record({
       of: fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1 }),
       modulus: fc.constantFrom(2 as const, 3 as const),

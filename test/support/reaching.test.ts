@@ -2,6 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { reaching } from "./reaching.ts"
 import { models, replay } from "./replay.ts"
+import { runDetails } from "./run-details.ts"
 
 it("makes only the runs of its tier if they reach the case", async () => {
   let runs = 0
@@ -26,17 +27,17 @@ it("does not count a run whose precondition fails", async () => {
   expect(calls).toBe(2 * models(100))
 })
 
-it("fails at the cap, and names the seed and the missing cases", () => {
+it("fails at the cap, and names the seed and the missing cases", async () => {
   const parameters = reaching<[number]>(1, { reached: 1, never: 1, misspelt: 1 }, () => ({ reached: 1, never: 0 }))
   // A test may derive its own seed, but only the variable's value replays it.
-  expect(() => fc.assert(fc.property(fc.nat(), (n) => n >= 0), { ...parameters, seed: replay.seed + 7 }))
-    .toThrow(` runs with TOUCHSTONE_SEED=${replay.seed} did not reach never (0 of 1), misspelt (0 of 1).`)
+  await expect(fc.assert(fc.property(fc.nat(), (n) => n >= 0), { ...parameters, seed: replay.seed + 7 }))
+    .rejects.toThrow(` runs with TOUCHSTONE_SEED=${replay.seed} did not reach never (0 of 1), misspelt (0 of 1).`)
 })
 
-it("shrinks a counterexample in full, although its cases are reached meanwhile", () => {
+it("shrinks a counterexample in full, although its cases are reached meanwhile", async () => {
   let failures = 0
   const isSmall = fc.property(fc.nat(), (n) => n < 1_000 || ++failures < 0)
-  const { counterexample } = fc.check(isSmall, {
+  const { counterexample } = await runDetails(isSmall, {
     ...reaching(1, { failures: 1 }, () => ({ failures })),
     endOnFailure: false,
   })

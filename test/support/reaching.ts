@@ -57,10 +57,10 @@ export const reaching = <Inputs>(
       return outcome
     }
     return {
-      decorateRun: (run) => (inputs) => {
+      decorateRun: (run) => (inputs, context) => {
         // This is how a plugin ends a run without failing it. After a failure, it would cut the shrinking short.
         if (!hasFailed && passed >= planned && missing().length === 0) return new fc.PreconditionFailure(true)
-        const outcome = run(inputs)
+        const outcome = run(inputs, context)
         return outcome instanceof Promise ? outcome.then(record) : record(outcome)
       },
       onAllRunsComplete: ({ failed }) => {

@@ -52,9 +52,9 @@ it.each([
     },
   ]),
   { name: "large models", ...generator(largeModelDescription, largeModel, Math.ceil(models(40) / 100), 4_000) },
-])("agrees with the naive twin on $runs random $name of up to $most states", ({ compare }) => {
+])("agrees with the naive twin on $runs random $name of up to $most states", async ({ compare }) => {
   expect.hasAssertions()
-  compare()
+  await compare()
 }, 7_200_000)
 
 slow("reports the same trace in every run", async () => {

@@ -7,13 +7,14 @@ import { Effect } from "effect"
 import * as fc from "fast-check"
 import { check } from "../../../model-check/check/check.ts"
 import { proof } from "../../../src/system/proof/proof.ts"
+import { endless } from "../../support/endless.ts"
 import { proofsOf } from "./modules.ts"
 
 /** Chooses one of some options. */
 export type Chooser = <A>(options: ReadonlyArray<A>) => A
 
 /** A source of random choices. */
-export const choices: fc.Arbitrary<Chooser> = fc.noBias(fc.infiniteStream(fc.nat()))
+export const choices: fc.Arbitrary<Chooser> = fc.noBias(endless(fc.nat()))
   .map((numbers) => (options) => options[numbers.next().value % options.length])
 
 /** Everything about the node `p` in the view `s`. Claims leave out the timer, which the engine drops at a crash. */

@@ -7,6 +7,7 @@ import * as fc from "fast-check"
 import { setImmediate as turn } from "node:timers/promises"
 import { expect, it } from "vitest"
 import { simulate } from "../../../model-check/simulation/index.ts"
+import { endless } from "../../support/endless.ts"
 import { reaching, sameCount } from "../../support/reaching.ts"
 import { slow } from "../../support/slow.ts"
 import { ACTIONS, callsOf, instantiate, type Platform, type Statement, statements } from "./application-program.ts"
@@ -82,7 +83,7 @@ it("runs a single process without faults exactly as plain Node does", async () =
 slow("explores every outcome that plain Node has with random latencies, or names the assumption", async () => {
   const body = fc.array(statements(Object.keys(ACTIONS)), { minLength: 1, maxLength: 2 })
   const programs = fc.tuple(body, body).filter((program) => [2, 3].includes(callsIn(program)))
-  const latencies = fc.infiniteStream(fc.noBias(fc.nat(5)))
+  const latencies = endless(fc.noBias(fc.nat(5)))
   const reached = { races: 0, excluded: 0 }
   await fc.assert(
     fc.asyncProperty(programs, fc.boolean(), latencies, async (program, ordered, stream) => {

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { commandsOf } from "../../../model-check/testing/testing.ts"
 import { twoPhaseCommit } from "../../../src/commit/two-phase-commit/constructors.ts"
 import { append, list, range, tail, unordered, variables } from "../../../src/index.ts"
+import { runDetails } from "../../support/run-details.ts"
 import { slow } from "../../support/slow.ts"
 
 const { action, model } = variables({ waiting: list(["a", "b"], 4), served: ["nobody", "a", "b"] })
@@ -42,7 +43,7 @@ const { begin, command } = commandsOf(queue, {
   serve: async (places) => ({ served: await places.serve() }),
 })
 const checked = (capacity: number) =>
-  fc.check(
+  runDetails(
     fc.asyncProperty(
       fc.commands([fc.nat().map(command)], { size: "+1" }),
       (commands) => fc.asyncModelRun(() => ({ model: begin(), real: new BoundedQueue(capacity) }), commands),
@@ -79,7 +80,7 @@ describe("commands from a model", () => {
       (commands) => fc.asyncModelRun(() => ({ model: begin(), real: { n: 0 } }), commands),
     )
     for (const seed of range(1, 5)) {
-      const { counterexample } = await fc.check(property, { seed })
+      const { counterexample } = await runDetails(property, { seed })
       expect(String(counterexample?.[0]).replace(/ \/\*.*/, "")).toBe("turn0,turn1,turn2,turn0,turn1")
     }
   })

@@ -7,6 +7,7 @@ import { type AnyModel, encode, fair, range, variables } from "../../../src/inde
 import { naiveReplay } from "../../support/naive-twin.ts"
 import { randomSystem, systemDescription } from "../../support/random-system.ts"
 import { reaching } from "../../support/reaching.ts"
+import { runDetails } from "../../support/run-details.ts"
 
 const { action, always, deadlockFree, eventually, model, reachable } = variables({ n: Schema.Int, noise: range(0, 2) })
 const actions = {
@@ -21,26 +22,29 @@ const counter = model({
   properties: { low: always((s) => s.n < 3), negative: reachable((s) => s.n < 0), far: reachable((s) => s.n > 3) },
 })
 const isCorrect = ({ violation }: FuzzedBehaviour<unknown>): boolean => violation === undefined
-const failureOf = (checked: AnyModel, guided = false) =>
-  fc.check(fc.property(behaviours(checked, { guided }), isCorrect), { seed: 1 }).counterexample![0]
+const failureOf = async (checked: AnyModel, guided = false) =>
+  (await runDetails(fc.property(behaviours(checked, { guided }), isCorrect), { seed: 1 })).counterexample![0]
 
 describe("behaviours", () => {
-  it.each([false, true])("shrink to the steps that a violation needs, and print as these (guided: %s)", (guided) => {
-    expect(fc.stringify(failureOf(counter, guided)).split("\n").map((line) => line.trim())).toEqual([
-      "",
-      "0 initial state",
-      "1 up",
-      "2 up",
-      "3 up",
-      "violates low",
-      expect.stringMatching(/^reproduce with: { replay: \[0, \d+, \d+, \d+] }$/),
-      "",
-    ])
-  })
+  it.each([false, true])(
+    "shrink to the steps that a violation needs, and print as these (guided: %s)",
+    async (guided) => {
+      expect(fc.stringify(await failureOf(counter, guided)).split("\n").map((line) => line.trim())).toEqual([
+        "",
+        "0 initial state",
+        "1 up",
+        "2 up",
+        "3 up",
+        "violates low",
+        expect.stringMatching(/^reproduce with: { replay: \[0, \d+, \d+, \d+] }$/),
+        "",
+      ])
+    },
+  )
 
-  it("shrink for a custom predicate on typed states", () => {
+  it("shrink for a custom predicate on typed states", async () => {
     const staysAbove = fc.property(behaviours(counter), ({ steps }) => steps.every(({ state }) => state.n > -2))
-    const [{ steps }] = fc.check(staysAbove, { seed: 1 }).counterexample!
+    const [{ steps }] = (await runDetails(staysAbove, { seed: 1 })).counterexample!
     expect(steps.map(({ action }) => action)).toEqual([null, "down", "down"])
   })
 
@@ -49,18 +53,18 @@ describe("behaviours", () => {
     ["low", counter, undefined],
     ["runs", { ...halting, properties: { runs: deadlockFree(() => false) } }, undefined],
     ["grows", { ...halting, properties: { grows: eventually((s) => s.n === 3) } }, 2],
-  ])("that violate %s are replayed by fuzz", (property, checked, loop) => {
-    const failure = failureOf(checked)
+  ])("that violate %s are replayed by fuzz", async (property, checked, loop) => {
+    const failure = await failureOf(checked)
     expect([failure.violation?.property, failure.loop]).toEqual([property, loop])
     const { message } = Effect.runSync(Effect.flip(fuzz(checked, { replay: failure.replay })))
     expect(message).toContain(`violated   ${property}`)
   })
 
-  it("are replayed by the seed and the path of fast-check", () => {
+  it("are replayed by the seed and the path of fast-check", async () => {
     const endsElsewhere = ({ steps }: FuzzedBehaviour<{ readonly n: number }>) => steps.at(-1)!.state.n !== -2
-    const first = fc.check(fc.property(behaviours(counter), endsElsewhere), { seed: 1 })
+    const first = await runDetails(fc.property(behaviours(counter), endsElsewhere), { seed: 1 })
     expect(first.numRuns).toBeGreaterThan(1)
-    const again = fc.check(fc.property(behaviours(counter), endsElsewhere), {
+    const again = await runDetails(fc.property(behaviours(counter), endsElsewhere), {
       seed: 1,
       path: first.counterexamplePath!,
     })
@@ -78,11 +82,11 @@ describe("behaviours", () => {
   it("are behaviours of random systems, within the depth, and independent of earlier ones", async () => {
     let steps = 0
     await fc.assert(
-      fc.property(systemDescription, fc.nat(), (description, seed) => {
+      fc.property(systemDescription, fc.nat(), async (description, seed) => {
         const random = { ...randomSystem(description), properties: {} }
         const used = behaviours(random, { depth: 15 })
-        const last = fc.sample(used, { numRuns: 4, seed }).at(-1)!
-        const [alone] = fc.sample(behaviours(random, { depth: 15 }), { numRuns: 1, seed, path: "3" })
+        const last = (await fc.sample(used, { numRuns: 4, seed })).at(-1)!
+        const [alone] = await fc.sample(behaviours(random, { depth: 15 }), { numRuns: 1, seed, path: "3" })
         expect(encode(alone.steps)).toBe(encode(last.steps))
         expect(naiveReplay(random, { steps: last.steps }, "")).toBe("there is no ")
         expect(last.steps.length).toBeLessThanOrEqual(16)
@@ -122,7 +126,7 @@ describe("commands", () => {
       sequences,
       (sequence) => fc.asyncModelRun(() => ({ model: {}, real: { ...sequence.initial } }), sequence),
     )
-    return fc.check(conforms, { seed: 1, numRuns: 30 })
+    return runDetails(conforms, { seed: 1, numRuns: 30 })
   }
 
   it("pass a correct system from each initial state", async () => {

@@ -4,6 +4,7 @@ import { judge, recorded, type RecordedOperation } from "../../../model-check/or
 import { objectOf } from "../../../model-check/testing/testing.ts"
 import { record, variables } from "../../../src/index.ts"
 import { reaching } from "../../support/reaching.ts"
+import { runDetails } from "../../support/run-details.ts"
 import { randomHistory, type Subject, subjects } from "../oracle/histories/random-history.ts"
 
 const cell = variables({ value: [0, 1, 2] })
@@ -83,7 +84,7 @@ describe("a model as a sequential specification", () => {
     }))
     /** Checks that the history of two clients is linearizable under random schedules. */
     const tried = (isAtomic: boolean) =>
-      fc.check(
+      runDetails(
         fc.asyncProperty(
           fc.scheduler(),
           fc.array(fc.constantFrom("a", "b"), { maxLength: 4 }),

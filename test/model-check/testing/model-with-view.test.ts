@@ -6,6 +6,7 @@ import { conforms } from "../../../model-check/testing/conformance.ts"
 import { commands } from "../../../model-check/testing/fast-check/commands.ts"
 import { objectOf } from "../../../model-check/testing/model-object.ts"
 import { variables, view } from "../../../src/index.ts"
+import { runDetails } from "../../support/run-details.ts"
 
 const { action, model } = variables({ sent: Schema.Int, acknowledged: Schema.Int })
 const initial = { sent: 0, acknowledged: 0 }
@@ -38,7 +39,7 @@ describe.each([
       (sequence) => fc.asyncModelRun(() => ({ model: {}, real: { ...initial } }), sequence),
     )
     // A sequence may be too short to wrap around, and the first failure ends the runs.
-    expect((await fc.check(property, { numRuns: fails ? 200 : 3 })).failed).toBe(fails)
+    expect((await runDetails(property, { numRuns: fails ? 200 : 3 })).failed).toBe(fails)
   })
 
   it("in commandsOf", async () => {

@@ -49,7 +49,7 @@ describe("an arbitrary", () => {
   ])("of %s counts only the steps that were taken", async (_, arbitraryOf) => {
     const runs = arbitraryOf({ depth: 1, mustReach: ["deliver"] })
     expect(runs.unseen.milestones).toEqual(expect.arrayContaining(FIRST))
-    await fc.sample<unknown>(runs, 1)
+    await fc.sample<unknown>(runs, { numRuns: 1 })
     expect(runs.unseen.milestones.filter((name) => FIRST.includes(name))).toHaveLength(2)
     expect(runs.unseen.actions).toContain("p1.vote")
     expect(() => arbitraryOf({ depth: 1, mustReach: ["p1.vote"] })).toThrow(NotAsExpected)
@@ -71,12 +71,12 @@ describe("an arbitrary", () => {
     expect(() => behaviours(model, { mustReach: ["restart"] })).toThrow(advice)
   })
 
-  it("fails if its depth cannot reach a goal, and otherwise generates the same runs", () => {
+  it("fails if its depth cannot reach a goal, and otherwise generates the same runs", async () => {
     const mustReach = ["Commit is sent", "p1.vote"]
     expect(() => stepsOf(commit(), "p1", { depth: 2, mustReach }))
       .toThrow("100 runs of 2 steps never reached: Commit is sent; raise depth")
     const sample = (options: object) => fc.sample(stepsOf(commit(), "p1", options), { seed: 1, numRuns: 3 })
-    expect(sample({ mustReach })).toEqual(sample({}))
+    expect(await sample({ mustReach })).toEqual(await sample({}))
   })
 })
 

@@ -10,6 +10,7 @@ import { optimisticLock, optimisticStore, pessimisticLock } from "../../../src/l
 import { callsThroughBreaker } from "../../../src/service/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { replay } from "../../support/replay.ts"
+import { runDetails } from "../../support/run-details.ts"
 import { slow, slowRows } from "../../support/slow.ts"
 
 const proposals = [{ value: "x", rounds: 1 }, { value: "y", rounds: 1 }]
@@ -24,14 +25,14 @@ describe("stepsOf", () => {
 
   it.each(slowRows(["swarm", "focused"] as const))(
     "%s has the ignored duplicates, and shrinks to them",
-    (scheduler) => {
+    async (scheduler) => {
       const votesOnce = fc.property(
         stepsOf(commit, "coordinator", { scheduler }),
         (steps) =>
           steps.filter(({ event }) => event._tag === "Message" && event.from === "p1" && event.message._tag === "Yes")
             .length < 2,
       )
-      const [steps] = fc.check(votesOnce, { seed: replay.seed, numRuns: 1_000 }).counterexample!
+      const [steps] = (await runDetails(votesOnce, { seed: replay.seed, numRuns: 1_000 })).counterexample!
       const vote = `{"_tag":"Message","from":"p1","message":{"_tag":"Yes"}}`
       expect(fc.stringify(steps)).toBe(`\n  {"_tag":"Start"}\n  ${vote}\n  ${vote}\n`)
       expect(steps[2]).toEqual({ ...steps[1], sends: [], timers: { p2: null } })
@@ -61,12 +62,12 @@ describe("stepsOf", () => {
     expect(steps.map(({ event }) => event)).toContainEqual({ _tag: "Closed", from: "p" })
   })
 
-  it("names the action whose handler throws in a focused run", () => {
+  it("names the action whose handler throws in a focused run", async () => {
     const { input, next, process } = machine({ volatile: { n: Schema.Int }, messages: Schema.Never })
     const go = input(({ n }) => next({ n: n < 9 ? n + 1 : JSON.parse("{") }))
     const processes = [named("p", process({ initial: { n: 0 }, inputs: { go } }))]
     const runs = stepsOf(system({ name: "faulty", processes, network: unordered() }), "p", { scheduler: "focused" })
-    expect(() => fc.sample(runs, 1)).toThrow(/p\.go.*JSON/s)
+    await expect(fc.sample(runs, { numRuns: 1 })).rejects.toThrow(/p\.go.*JSON/s)
   })
 
   it.each(
@@ -94,7 +95,7 @@ describe("stepsOf", () => {
     )
   })
 
-  slow("waits for a timer that is longer than the depth", () => {
+  slow("waits for a timer that is longer than the depth", async () => {
     const breaker = callsThroughBreaker({
       callers: 2,
       calls: "unbounded",
@@ -109,7 +110,7 @@ describe("stepsOf", () => {
       stepsOf(breaker, "breaker"),
       (steps) => !steps.map(({ state }) => state.circuit).join().includes("half-open,closed"),
     )
-    const { counterexample } = fc.check(neverRecovers, { seed: replay.seed, numRuns: 300, endOnFailure: true })
+    const { counterexample } = await runDetails(neverRecovers, { seed: replay.seed, numRuns: 300, endOnFailure: true })
     expect(counterexample?.[0].at(-1)?.now).toBeGreaterThanOrEqual(120)
   })
 
@@ -179,15 +180,15 @@ describe("stepsOf", () => {
 
   it("types the state by role, and gives each run its own copy", async () => {
     const runs = stepsOf(paxos, "p1", { depth: 1 })
-    const [[{ state }]] = await fc.sample(runs, 1)
+    const [[{ state }]] = await fc.sample(runs, { numRuns: 1 })
     expectTypeOf(state).toHaveProperty("highest")
     Object.assign(state, { highest: 99 })
-    expect((await fc.sample(runs, 1))[0][0].state).not.toEqual(state)
+    expect((await fc.sample(runs, { numRuns: 1 }))[0][0].state).not.toEqual(state)
   })
 
   it("types the inputs by role, and still compiles code that treats them as unknown", async () => {
     const describeInput = ({ event }: RoleStep): string => event._tag === "Input" ? event.input : ""
-    for (const step of (await fc.sample(stepsOf(commit, "p1", { depth: 1 }), 1))[0]) {
+    for (const step of (await fc.sample(stepsOf(commit, "p1", { depth: 1 }), { numRuns: 1 }))[0]) {
       const { event } = step
       describeInput(step)
       if (event._tag !== "Input") continue
@@ -196,7 +197,7 @@ describe("stepsOf", () => {
       if (event.input === "vote") expectTypeOf(event.args.yes).toEqualTypeOf<boolean>()
       else expectTypeOf(event.input).toBeString()
     }
-    for (const { event } of (await fc.sample(stepsOf(commit, "coordinator", { depth: 1 }), 1))[0]) {
+    for (const { event } of (await fc.sample(stepsOf(commit, "coordinator", { depth: 1 }), { numRuns: 1 }))[0]) {
       if (event._tag === "Input") expectTypeOf(event.input).toEqualTypeOf<string>()
     }
   })

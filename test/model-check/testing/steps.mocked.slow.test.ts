@@ -19,6 +19,7 @@ import { system } from "../../../src/system/system.ts"
 import { PLANS } from "../../fuzz/references.ts"
 import { naiveProcess } from "../../support/naive-process.ts"
 import { all, models, replay } from "../../support/replay.ts"
+import { runDetails } from "../../support/run-details.ts"
 
 // A row exposes only its model, so its systems are recorded as it builds them.
 vi.mock("../../../src/system/system.ts", { spy: true })
@@ -114,7 +115,7 @@ it.each(PROTOCOLS)("each role of $name passes against itself, through JSON", asy
 })
 
 /** The kinds of difference that 100 runs find in a seeded bug. */
-const searchFor = (suite: Suite, row: Row) => {
+const searchFor = async (suite: Suite, row: Row) => {
   const [reference, broken] = pairOf(suite, row)
   // The audits take half of the time, and the tests above run them on the same systems.
   const unaudited = { ...reference, model: () => orderIndependent(reference.model()) }
@@ -122,19 +123,21 @@ const searchFor = (suite: Suite, row: Row) => {
   for (const role of broken) {
     if (found.has("output")) break
     const agrees = (steps: ReadonlyArray<RoleStep>) => !found.add(differenceOf(reference, role, steps)).has("output")
-    fc.check(fc.property(stepsOf(unaudited, role.name), agrees), { seed: replay.seed, endOnFailure: true })
+    await runDetails(fc.property(stepsOf(unaudited, role.name), agrees), { seed: replay.seed, endOnFailure: true })
   }
   return { name: `${suite.name}/${row.name}${broken.length === 0 ? " (add it to TWINS)" : ""}`, found }
 }
 
-it.each(PROTOCOLS.filter(({ name }) => name in SAMPLES))("100 runs find the sampled bugs of $name", (suite) => {
-  const found = bugsOf(suite).filter((row) => searchFor(suite, row).found.has("output"))
+it.each(PROTOCOLS.filter(({ name }) => name in SAMPLES))("100 runs find the sampled bugs of $name", async (suite) => {
+  const bugs = await Array.fromAsync(bugsOf(suite), (row) => searchFor(suite, row))
+  const found = bugsOf(suite).filter((_, index) => bugs[index].found.has("output"))
   expect(new Set(found.map(({ name }) => name))).toEqual(new Set(SAMPLES[suite.name]))
 })
 
-it("100 runs find 90 % of the seeded bugs by whole steps, and 75 % by sends and replies", () => {
-  const bugs = PROTOCOLS.filter(({ name }) => !(name in SAMPLES))
-    .flatMap((suite) => bugsOf(suite).map((row) => searchFor(suite, row)))
+it("100 runs find 90 % of the seeded bugs by whole steps, and 75 % by sends and replies", async () => {
+  const rows = PROTOCOLS.filter(({ name }) => !(name in SAMPLES))
+    .flatMap((suite) => bugsOf(suite).map((row) => ({ suite, row })))
+  const bugs = await Array.fromAsync(rows, ({ row, suite }) => searchFor(suite, row))
   const byOutput = bugs.filter(({ found }) => !found.has("output"))
   const bySteps = byOutput.filter(({ found }) => !found.has("internal"))
   expect(bugs.length).toBeGreaterThan(100)

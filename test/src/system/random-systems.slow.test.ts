@@ -121,9 +121,9 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
   }
 }
 
-const compareWithSimulator = (descriptions: fc.Arbitrary<SystemDescription>, runs: number): void => {
+const compareWithSimulator = async (descriptions: fc.Arbitrary<SystemDescription>, runs: number): Promise<void> => {
   let large = 0
-  fc.assert(
+  await fc.assert(
     fc.property(descriptions, (description) => {
       const graph = reach(simulator(systemOf(description).definition, restartDefaults(description), true), MAX_STATES)
       fc.pre(graph !== undefined)
@@ -153,8 +153,8 @@ const compareWithSimulator = (descriptions: fc.Arbitrary<SystemDescription>, run
 }
 
 // oxlint-disable-next-line vitest/expect-expect -- `compareWithSimulator` asserts
-it("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
-  compareWithSimulator(systemDescription, 15)
+it("compiled systems have the same states, steps and verdicts as the reference simulator", async () => {
+  await compareWithSimulator(systemDescription, 15)
 }, 3_600_000)
 
 /** The same system without faults. */
@@ -176,13 +176,13 @@ const faultless = (description: SystemDescription): SystemDescription => ({
 
 // Too few random systems have a domain that prevents a fault.
 // oxlint-disable-next-line vitest/expect-expect -- `compareWithSimulator` asserts
-it("a failure domain limits faults as in the reference simulator", () => {
+it("a failure domain limits faults as in the reference simulator", async () => {
   const of = ["p", "q"] as const
   const budget = { total: 3, each: 2, of, maxConcurrent: undefined, groups: [{ of, maxConcurrent: 1, total: 2 }] }
   const kinds = fc.constantFrom("crashStop", "crashRecovery", "replacement", "pause")
   const limited = fc.tuple(systemDescription.map(faultless), kinds)
     .map(([description, kind]) => ({ ...description, faults: { ...description.faults, [kind]: budget } }))
-  compareWithSimulator(limited, 3)
+  await compareWithSimulator(limited, 3)
 }, 3_600_000)
 
 it("adding faults never hides a deadlock", async () => {

@@ -19,9 +19,12 @@ const threads = new Threads(1)
 afterAll(() => threads.end())
 
 /** Runs a comparison on random programs. It may fail only with an error about the order, and only with good reason. */
-const assertLaw = (runs: number, compare: (program: Program, expected: ReturnType<typeof inJavaScript>) => void) => {
+const assertLaw = async (
+  runs: number,
+  compare: (program: Program, expected: ReturnType<typeof inJavaScript>) => void,
+) => {
   const seen = { rejected: 0, varying: 0, fixed: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(programs, (program) => {
       const expected = inJavaScript(program)
       fc.pre(expected.distinct <= 60)
@@ -73,24 +76,25 @@ it.each([
   { name: "symbolic search", search: searching("symbolic") },
   { name: "auditAll", search: (program: Program) => Effect.runSync(check(load(program), AUDIT_ALL)) },
   { name: "two threads", search: inThreads },
-])("holds for $name", ({ search }) => {
-  assertLaw(60, (program, { distinct, verdict }) => {
+])("holds for $name", async ({ search }) => {
+  await assertLaw(60, (program, { distinct, verdict }) => {
     expect(search(program)).toMatchObject(verdict === "holds" ? { distinct, verdict } : { verdict })
   })
 })
 
-it("holds for random simulation", () => {
-  assertLaw(60, (program, { verdict }) => {
+it("holds for random simulation", async () => {
+  await assertLaw(60, (program, { verdict }) => {
     const report = Effect.runSync(check(load(program), { search: "walk", walks: 200, depth: 30 }))
     expect(report.verdict).toBe(verdict === "holds" ? "incomplete" : verdict)
   })
 })
 
-it("holds for a path that is taken step by step, as in a replay", () => {
-  assertLaw(100, (program) => {
+it("holds for a path that is taken step by step, as in a replay", async () => {
+  const choices = await fc.sample(fc.noBias(fc.nat()), { numRuns: 40 })
+  await assertLaw(100, (program) => {
     const compiled = new CompiledModel(load({ ...program, isSystem: false }))
     let [state, real] = [compiled.initial(), initialOf(program)]
-    for (const choice of fc.sample(fc.noBias(fc.nat()), 40)) {
+    for (const choice of choices) {
       const steps = compiled.enabled(state)
       const step = steps[choice % steps.length]
       if (step === undefined) return

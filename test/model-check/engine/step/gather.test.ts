@@ -4,13 +4,14 @@ import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { gathered, gatherer, runsOf } from "../../../../model-check/engine/step/gather.ts"
 import { range } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
+import { endless } from "../../../support/endless.ts"
 
 it("gathers different values of some fields into different numbers", async () => {
   await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 64 }), { minLength: 1, maxLength: 30 }),
       fc.array(fc.array(fc.nat(29), { maxLength: 12 }), { maxLength: 5 }),
-      fc.infiniteStream(fc.nat()),
+      endless(fc.nat()),
       (sizes, chosen, random) => {
         const layout = new Layout(slots(Object.fromEntries(sizes.map((size, at) => [`v${at}`, range(1, size)]))), 0)
         const groups = chosen.map((fields) => {

@@ -6,13 +6,14 @@ import { denseBits, LookUpTable } from "../../../../model-check/engine/step/look
 import { range, set } from "../../../../src/index.ts"
 import { encode } from "../../../../src/model/values/encoding.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
+import { endless } from "../../../support/endless.ts"
 
 describe("a look-up table", () => {
   it("has a cell of its own for each combination of values", async () => {
     await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 30 }),
-        fc.infiniteStream(fc.nat()),
+        endless(fc.nat()),
         (sizes, random) => {
           const variables = Object.fromEntries(sizes.map((size, at) => [`v${at}`, Schema.Literals(range(1, size))]))
           const layout = new Layout(slots(variables), 0)

@@ -9,6 +9,7 @@ import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
+import { runDetails } from "../../../support/run-details.ts"
 import { long, slow, slowRows } from "../../../support/slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
@@ -102,19 +103,19 @@ describe("a guided walk", () => {
     },
     properties: { shut: always((s) => s.digits.length < digits) },
   })
-  const opensWithin = (runs: number, walk: (numbers: ReadonlyArray<number>) => { readonly violation: unknown }) =>
-    fc.check(
+  const opensWithin = async (runs: number, walk: (numbers: ReadonlyArray<number>) => { readonly violation: unknown }) =>
+    (await runDetails(
       fc.property(
         fc.array(fc.nat(), { minLength: 9, maxLength: 9 }),
         (segment) => walk(segment).violation === undefined,
       ),
       { seed: 1, numRuns: runs },
-    ).failed
+    )).failed
 
-  slow("finds a bug that needs many unlikely steps in a row", () => {
-    expect(opensWithin(1_000, walks(lock))).toBe(false)
-    expect(opensWithin(1_000, guidedWalks(lock))).toBe(true)
-    expect(opensWithin(5_000, guidedWalks(lock, { bursts: true }))).toBe(true)
+  slow("finds a bug that needs many unlikely steps in a row", async () => {
+    expect(await opensWithin(1_000, walks(lock))).toBe(false)
+    expect(await opensWithin(1_000, guidedWalks(lock))).toBe(true)
+    expect(await opensWithin(5_000, guidedWalks(lock, { bursts: true }))).toBe(true)
   })
 
   long("keeps working when its corpus is full", () => {

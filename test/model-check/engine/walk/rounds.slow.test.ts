@@ -9,6 +9,7 @@ import { behaviours } from "../../../../model-check/testing/fast-check/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { type AnyModel, ignore, machine, named, system, unordered, variant } from "../../../../src/index.ts"
 import { naiveReplay } from "../../../support/naive-twin.ts"
+import { runDetails } from "../../../support/run-details.ts"
 import { forgetfulPaxos } from "./forgetful-paxos.ts"
 
 const fuzzed = (model: AnyModel, options: CheckOptions): Report =>
@@ -58,17 +59,19 @@ describe("the scheduler rounds", () => {
     expect(fuzzed(model, { ...inRounds, walks: 20 }).properties[0].reachedBy).toBe(20)
   })
 
-  it("generates behaviours that fast-check shrinks and replays", () => {
+  it("generates behaviours that fast-check shrinks and replays", async () => {
     const model = forgetfulPaxos("vote")
     const isCorrect = (scheduler: "swarm" | "rounds") =>
       fc.property(behaviours(model, { scheduler }), ({ violation }) => violation === undefined)
-    const { counterexample, counterexamplePath, numRuns, numShrinks } = fc.check(isCorrect("rounds"), { seed: 1 })
+    const { counterexample, counterexamplePath, numRuns, numShrinks } = await runDetails(isCorrect("rounds"), {
+      seed: 1,
+    })
     const [found] = counterexample!
     expect(numShrinks).toBeGreaterThan(0)
     expect(naiveReplay(model, found, "agreement")).toBeUndefined()
-    const again = fc.check(isCorrect("rounds"), { seed: 1, path: counterexamplePath!, endOnFailure: true })
+    const again = await runDetails(isCorrect("rounds"), { seed: 1, path: counterexamplePath!, endOnFailure: true })
     expect(again.counterexample![0].replay).toEqual(found.replay)
-    expect(fc.check(isCorrect("swarm"), { seed: 1, numRuns }).failed).toBe(false)
+    expect((await runDetails(isCorrect("swarm"), { seed: 1, numRuns })).failed).toBe(false)
   })
 
   it("is rejected where it cannot work", () => {

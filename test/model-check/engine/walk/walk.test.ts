@@ -21,6 +21,7 @@ import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
+import { runDetails } from "../../../support/run-details.ts"
 import { slow } from "../../../support/slow.ts"
 import { along } from "./along.ts"
 
@@ -225,15 +226,15 @@ describe("a walk", () => {
     expect([walk(long), walk(long), walk(long)].map(({ length }) => length)).toEqual([49_999, 49_999, 49_999])
   })
 
-  it("reports a model error with its trace", () => {
+  it("reports a model error with its trace", async () => {
     const { action, model } = variables({ n: Schema.Literals([0, 1]) })
     const outside = model({
       name: "outside",
       initial: { n: 0 },
       actions: { next: action((s) => ({ n: (s.n + 1) as 0 | 1 })) },
     })
-    const error: unknown =
-      fc.check(fc.property(fc.constant([0, 1, 2]), (choices) => void walks(outside)(choices))).errorInstance
+    const property = fc.property(fc.constant([0, 1, 2]), (choices) => void walks(outside)(choices))
+    const { errorInstance: error } = await runDetails(property)
     expect(error).toBeInstanceOf(ValueOutsideDomain)
     expect((error as ValueOutsideDomain).trace.steps.map(({ state }) => state)).toEqual([{ n: 0 }, { n: 1 }])
   })

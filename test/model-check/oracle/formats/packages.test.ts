@@ -35,7 +35,7 @@ const run = (
     }
   }))
 
-const always = (property: fc.IAsyncProperty<any>) => fc.assert(property, { numRuns: 100, ...replay })
+const always = (property: fc.Property<any>) => fc.assert(property, { numRuns: 100, ...replay })
 
 describe("async-mutex", () => {
   it("has a linearizable mutex", () =>

@@ -124,7 +124,7 @@ it("orders a batch across keys", () => {
 
 slow("decides a history of many keys and processes in which most times are equal, in little memory", async () => {
   const values = new Map<string, number>()
-  const history = (await fc.sample(fc.nat(9_999), { seed: 1, numRuns: 1_900, unbiased: true })).map((choice, index) => {
+  const history = (await fc.sample(fc.noBias(fc.nat(9_999)), { seed: 1, numRuns: 1_900 })).map((choice, index) => {
     const [process, key, time] = [`p${choice % 19}`, `k${choice % 20}`, Math.floor(index / 100)]
     if (choice < 5_000) return get(process, key, values.get(key) ?? null, time, time)
     values.set(key, index)
@@ -139,7 +139,7 @@ slow("decides a history of many keys and processes in which most times are equal
 
 slow("confirms a long history with a coarse clock that is listed by process", async () => {
   const values = new Map<string, number>()
-  const history = (await fc.sample(fc.nat(99), { seed: 1, numRuns: 10_000, unbiased: true })).map((choice, index) => {
+  const history = (await fc.sample(fc.noBias(fc.nat(99)), { seed: 1, numRuns: 10_000 })).map((choice, index) => {
     const [process, key, time] = [`p${choice % 10}`, `k${Math.floor(choice / 10) % 5}`, Math.floor(index / 33)]
     if (choice < 50) return get(process, key, values.get(key) ?? null, time, time)
     values.set(key, index)
@@ -155,7 +155,7 @@ it.each([200, ...slowRows([Infinity])])(
     const pending = new Map<string, (at: number) => Recorded>()
     const history: Array<Recorded> = []
     // Each operation takes effect when it is invoked, so the order of the log is no linearization.
-    for (const [index, choice] of (await fc.sample(fc.nat(639), { seed: 1, numRuns: 800, unbiased: true })).entries()) {
+    for (const [index, choice] of (await fc.sample(fc.noBias(fc.nat(639)), { seed: 1, numRuns: 800 })).entries()) {
       const [process, key, now] = [`p${choice % 8}`, `k${Math.floor(choice / 8) % 10}`, Math.floor(index / perTick)]
       if (pending.has(process)) history.push(pending.get(process)!(now))
       const [written, read] = [Math.floor(choice / 80), values.get(key) ?? null]

@@ -47,7 +47,7 @@ it.each(subjects.filter(({ name }) => ["register", "keyValueStore", "queue", "mu
 )
 
 it("confirms a long history of a queue without the general search, although most of its times are equal", async () => {
-  const choices = await fc.sample(fc.nat(999), { seed: 1, numRuns: 3_000, unbiased: true })
+  const choices = await fc.sample(fc.noBias(fc.nat(999)), { seed: 1, numRuns: 3_000 })
   const [history, values] = [[] as Array<any>, [] as Array<number>]
   const pending = new Map<string, { recorded: any; result?: object }>()
   for (const [time, choice] of choices.entries()) {

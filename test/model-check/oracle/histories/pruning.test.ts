@@ -74,7 +74,7 @@ describe.each(Object.entries(subjects))("the pruned search of %s", (_, subject) 
     await fc.assert(property, reaching(400, { found: 100, none: 30, usesTimeout: 20, shorter: 20 }, () => seen))
   })
 
-  const agreesOn = (arbitrary: fc.Arbitrary<Shape>, runs: number): void => {
+  const agreesOn = async (arbitrary: fc.Arbitrary<Shape>, runs: number): Promise<void> => {
     const seen = { consistent: 0, inconsistent: 0 }
     const property = fc.property(arbitrary, (shape) => {
       const history = historyOf(subject, shape)
@@ -92,17 +92,17 @@ describe.each(Object.entries(subjects))("the pruned search of %s", (_, subject) 
       }
       seen[verdict.verdict as keyof typeof seen]++
     })
-    fc.assert(property, reaching(runs, { consistent: runs / 10, inconsistent: runs / 10 }, () => seen))
+    await fc.assert(property, reaching(runs, { consistent: runs / 10, inconsistent: runs / 10 }, () => seen))
   }
 
-  slow("gives the same verdicts, with valid witnesses and valid longest orders", () => {
+  slow("gives the same verdicts, with valid witnesses and valid longest orders", async () => {
     expect.hasAssertions()
-    agreesOn(shapes(short, [0, 0.1, 0.3], 2), 100)
+    await agreesOn(shapes(short, [0, 0.1, 0.3], 2), 100)
   })
 
-  slow("does so on histories that windows refute", () => {
+  slow("does so on histories that windows refute", async () => {
     expect.hasAssertions()
-    agreesOn(shapes(fc.constant(300), [0, 0.01], 1), 20)
+    await agreesOn(shapes(fc.constant(300), [0, 0.01], 1), 20)
   })
 })
 

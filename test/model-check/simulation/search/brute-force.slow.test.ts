@@ -53,8 +53,8 @@ it.each([
       if (shares || runs[1].executions < runs[0].executions) seen.reduced++
     }),
     {
-      ...reaching(count, { late: 1, lost: 1, pause: 1, crash: 1, racy: 1, reduced: 1 }, () => seen),
-      examples: [[ABANDONED_CALL]],
+      ...reaching<[Program]>(count, { late: 1, lost: 1, pause: 1, crash: 1, racy: 1, reduced: 1 }, () => seen),
+      examples: [[ABANDONED_CALL] as [Program]],
     },
   )
 })

@@ -19,6 +19,7 @@ import { isInstance, isScalar, objectsIn } from "../../../../src/model/values/co
 import { encoder, negativeZeros } from "../../../../src/model/values/encoding.ts"
 import { cachedInstancesOf, type InstanceConverter, instancesOf } from "../../../../src/model/values/instance.ts"
 import { isObject, isPlain } from "../../../../src/model/values/plain.ts"
+import { endless } from "../../../support/endless.ts"
 import { models, replay } from "../../../support/replay.ts"
 
 /** Picks one of a few options. With so few values, equal contents recur. */
@@ -194,7 +195,7 @@ const keysOf = <Table extends object>(table: Table) => fc.constantFrom(...Object
 
 it("converts and encodes random instances as their Schemas do, also after a mutation", async () => {
   const wrappers = fc.array(keysOf(WRAPPERS), { minLength: 1, maxLength: 3 })
-  const choices = fc.noShrink(fc.noBias(fc.infiniteStream(fc.nat())))
+  const choices = fc.noShrink(fc.noBias(endless(fc.nat())))
   const property = fc.property(keysOf(LEAVES), wrappers, choices, (leaf, names, numbers) => {
     const choose: Choose = (...options) => options[numbers.next().value % options.length]
     compare(names.reduce((item, name) => WRAPPERS[name](item), LEAVES[leaf]), choose)

@@ -4,6 +4,7 @@ import { Memory } from "../../../../model-check/engine/memory.ts"
 import { snapshot } from "../../../../model-check/engine/state/snapshot.ts"
 import { encode, UnencodableValue } from "../../../../src/index.ts"
 import { HashConser } from "../../../../src/model/values/hash-consing.ts"
+import { endless } from "../../../support/endless.ts"
 
 /** Random values, many of which are equal but constructed differently. */
 const values = fc.letrec<{ value: unknown }>((tie) => ({
@@ -20,7 +21,7 @@ const values = fc.letrec<{ value: unknown }>((tie) => ({
 
 it("gives two values the same ID if and only if they have the same encoding, snapshots included", async () => {
   await fc.assert(
-    fc.property(fc.array(values, { maxLength: 30 }), fc.infiniteStream(fc.boolean()), (all, coinFlips) => {
+    fc.property(fc.array(values, { maxLength: 30 }), endless(fc.boolean()), (all, coinFlips) => {
       const table = new HashConser(new Memory())
       const other = new HashConser(new Memory())
       const names = new Map<string, number>()

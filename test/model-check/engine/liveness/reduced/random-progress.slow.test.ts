@@ -29,8 +29,8 @@ const trials = fc.noShrink(fc.noBias(fc.record({ seed: fc.integer(), slice: fc.c
 it("never contradicts the unreduced search", async () => {
   const counts: { [label: string]: number } = {}
   const count = (label: string) => counts[label] = 1 + (counts[label] ?? 0)
-  const agrees = fc.property(trials, ({ seed, slice }) => {
-    const { features, model, pick } = randomProgress(seed)
+  const agrees = fc.property(trials, async ({ seed, slice }) => {
+    const { features, model, pick } = await randomProgress(seed)
     lower(slice === 0 ? { WAITING_WORK: 1, ORBIT_CACHE: 4, FRONTIER_PAGE: 4, SUSPECTS_BUDGET: 8 } : {})
     const limits = { keepGoing: true, maxStates: MAX_STATES }
     const full = finished(searchOf(plan(model, limits).full, limits))

@@ -173,8 +173,8 @@ const star = (pick: Pick): Sample => {
 }
 
 /** The two processes of `random-live-system.ts`, whose constraint would keep all messages. */
-const pair = (pick: Pick, seed: number): Sample => {
-  const [described] = fc.sample(liveSystem, { seed, numRuns: 1, unbiased: true })
+const pair = async (pick: Pick, seed: number): Promise<Sample> => {
+  const [described] = await fc.sample(fc.noBias(liveSystem), { seed, numRuns: 1 })
   const language = system<any, any, any, any, any>(definitionOf(described))
   const model = language.model(propertiesOf(pick, language, [["p"], ["q"]], (s, name) => s.state[name].phase))
   const assuming = { eventuallySynchronous, faultsEnd, nothing: () => model }[described.environment.assumes]
@@ -280,9 +280,10 @@ const tickets = (pick: Pick): Sample => {
 }
 
 /** A random model of one of the four families. */
-export const randomProgress = (seed: number): Sample & { readonly pick: Pick } => {
+export const randomProgress = async (seed: number): Promise<Sample & { readonly pick: Pick }> => {
   const pick = picker(seed)
-  const { features, model } = pick(star, star, star, star, pair, tokens, pick(tokens, tickets, tickets))(pick, seed)
+  const family = pick(star, star, star, star, pair, tokens, pick(tokens, tickets, tickets))
+  const { features, model } = await family(pick, seed)
   // The audits would take most of the time.
   return { features, model: orderIndependent(model), pick }
 }
