@@ -6,7 +6,7 @@
  */
 import { currentExecution, type Execution } from "../../simulation/execution/execution.ts"
 import { SimulationError, type SimulationResult } from "../../simulation/index.ts"
-import { explore } from "../../simulation/simulate.ts"
+import { exploreInKit } from "../../simulation/simulate.ts"
 import { type KitScenario, SEARCH_LIMITS } from "./kit.ts"
 import { RESET } from "./remedies.ts"
 import { isSuccess, type KitResult } from "./result.ts"
@@ -169,13 +169,12 @@ export class StoreControls {
     let hasSucceeded = false
     let execution: Execution | undefined
     try {
-      const { result } = await explore(
+      const { result } = await exploreInKit(
         (world) => {
           execution = currentExecution()
           return scenario(world, (reached) => hasSucceeded ||= reached === "success")
         },
         { ...SEARCH_LIMITS, maxExecutions: 1 },
-        undefined,
         this.#connector.fixture,
       )
       const { violation } = result
