@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from "node:fs"
+import { globSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, sep } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
@@ -67,10 +67,6 @@ const slowFiles = process.env["TOUCHSTONE_AFTER_QUICK"] === "true"
   ? files.filter((name) => isSlow(name) || dependsOnTier(join(import.meta.dirname, name)))
   : files
 
-/** Node 22 cannot parse a `using` declaration, which Vite compiles away. */
-const needsVite = (name: string): boolean =>
-  process.version.startsWith("v22.") && /\busing \w+ =/.test(readFileSync(source(name), "utf8"))
-
 /** Node runs the tests as they are, in a third less time than Vite does. */
 const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
 
@@ -93,25 +89,24 @@ const QUICK_ONLY = "test/model-check/suites.test.ts"
 const isIsolated = (name: string): boolean => isLongRun && isSlow(name)
 const sharingFiles = slowFiles.filter((name) => !isIsolated(name))
 
-/** The two projects of a tier: `NAME` and `NAME-vite`. */
-const tier = (name: string, include: Array<string>, options = {}): Array<TestProjectInlineConfiguration> => [
-  { extends: true, test: { name, include: include.filter((file) => !needsVite(file)), ...options, ...NATIVE } },
-  { extends: true, test: { name: `${name}-vite`, include: include.filter(needsVite), ...options } },
-]
+const project = (name: string, include: Array<string>, options = {}): TestProjectInlineConfiguration => ({
+  extends: true,
+  test: { name, include, ...NATIVE, ...options },
+})
 
 export default defineConfig({
   test: {
     projects: [
-      ...tier("quick", files.filter((name) => !isSlow(name)), {
+      project("quick", files.filter((name) => !isSlow(name)), {
         env: { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" },
       }),
-      ...tier("slow", sharingFiles.filter((name) => !loadsTools(name))),
-      ...tier("slow-tools", sharingFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
-      ...tier("slow-isolated", slowFiles.filter(isIsolated), { isolate: true }),
-      { extends: true, test: { name: "slow-mocked", include: all.filter(mocks), ...MOCKING } },
-      { extends: true, test: { name: "browser", include: all.filter(needsBrowser), ...NATIVE } },
-      { extends: true, test: { name: "package", include: PACKAGE } },
-      { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
+      project("slow", sharingFiles.filter((name) => !loadsTools(name))),
+      project("slow-tools", sharingFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
+      project("slow-isolated", slowFiles.filter(isIsolated), { isolate: true }),
+      project("slow-mocked", all.filter(mocks), MOCKING),
+      project("browser", all.filter(needsBrowser)),
+      project("package", PACKAGE),
+      project("conformance", [CONFORMANCE]),
     ],
     setupFiles: ["test/support/replay.ts", "test/support/globals.ts", "test/support/late-optimisation.ts"],
     // Some tests of the complete run take many minutes on an idle core.

@@ -12,7 +12,7 @@ jobs:
   long:
     runs-on: ubuntu-latest
     # The tests use Debian's servers and Chromium.
-    container: { image: "node:24-bookworm", options: --init }
+    container: { image: "node:26-bookworm", options: --init }
     timeout-minutes: 360
     strategy:
       fail-fast: false
@@ -29,7 +29,7 @@ jobs:
 
   site:
     runs-on: ubuntu-latest
-    container: { image: "node:24-bookworm", options: --init }
+    container: { image: "node:26-bookworm", options: --init }
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -40,7 +40,7 @@ jobs:
   # The command uses unstable parts of effect. This job notices when a new release changes them.
   newest-effect:
     runs-on: ubuntu-latest
-    container: { image: "node:24-bookworm", options: --init }
+    container: { image: "node:26-bookworm", options: --init }
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7

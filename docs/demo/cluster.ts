@@ -137,7 +137,7 @@ export class Cluster implements AsyncDisposable {
     this.#incarnations.set(name, life)
     const settings: Settings = { ...this.settings(name), life, acceptDataLoss }
     const child = fork(this.#program, [JSON.stringify(settings)], {
-      execArgv: ["--disable-warning=ExperimentalWarning"],
+      execArgv: [],
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     })
     this.#children.set(name, child)

@@ -3,5 +3,7 @@
  *
  * @module touchstone/cluster
  */
+import "../../src/model/validation/supported-runtime.ts"
+
 export { ClusterFailed, type Runners } from "../engine/cluster/runners.ts"
 export { type ClusterOptions, joinCluster } from "./join.ts"

@@ -100,8 +100,8 @@ export const startClient = Effect.fnUntraced(function*(
     }
   }
   const start = Effect.sync(() =>
-    // Do not inherit the test runner's flags, and silence Node 22's warning about type stripping.
-    fork(host, [JSON.stringify(settings)], { execArgv: ["--disable-warning=ExperimentalWarning"] })
+    // Do not inherit the test runner's flags.
+    fork(host, [JSON.stringify(settings)], { execArgv: [] })
       .on("message", onMessage)
       // Not "exit", which can fire before the client's last message arrives.
       .on("close", (code, signal) => {

@@ -4,6 +4,8 @@
  *
  * @module touchstone/proof
  */
+import "../../src/model/validation/supported-runtime.ts"
+
 export type { InstanceValues } from "../../src/system/proof/instance.ts"
 export type {
   ProofDefinition,

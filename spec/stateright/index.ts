@@ -3,6 +3,8 @@
  *
  * @module touchstone/spec/stateright
  */
+import "../../src/model/validation/supported-runtime.ts"
+
 export * from "./increment.ts"
 export * from "./linearizable-register.ts"
 export * from "./paxos-register.ts"

@@ -3,6 +3,8 @@
  *
  * @module touchstone/spec/tla
  */
+import "../../src/model/validation/supported-runtime.ts"
+
 export { type ACP, ACP_NB, ACP_NB_WRONG, ACP_SB, type ACPConstants } from "./acp.ts"
 export * from "./barrier.ts"
 export * from "./barriers.ts"

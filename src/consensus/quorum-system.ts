@@ -25,7 +25,6 @@
 import { Data } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
-import { groupBy } from "../model/validation/runtime-support.ts"
 import { subsets } from "../model/variables/domain.ts"
 
 /**
@@ -228,5 +227,5 @@ export const interchangeable = ({ members, phase1, phase2 }: QuorumSystem): Read
     ).toSorted().join()
   const areSymmetric = (one: string, other: string) =>
     [phase1, phase2].every((quorums) => textOf(quorums, one, other) === textOf(quorums, one, one))
-  return [...groupBy(members, (name) => members.find((first) => areSymmetric(first, name))).values()]
+  return [...Map.groupBy(members, (name) => members.find((first) => areSymmetric(first, name))).values()]
 }

@@ -7,7 +7,6 @@
  *
  * @module
  */
-import { groupBy } from "../model/validation/runtime-support.ts"
 import { encode } from "../model/values/encoding.ts"
 import { maximum, minimum } from "../model/values/extremes.ts"
 import { ANY_RESULT } from "./transitions.ts"
@@ -63,7 +62,7 @@ export const checkGrowOnlySetHistory = (object: object, entries: ReadonlyArray<E
   }
 
   let members: ReadonlySet<string> = new Set()
-  for (const equal of groupBy(reads, ({ values }) => values.size).values()) {
+  for (const equal of Map.groupBy(reads, ({ values }) => values.size).values()) {
     const [{ entry: first, values }] = equal
     const fresh = [...values.difference(members)]
     if (!fresh.every((value) => unread.has(value))) return { wrong: [first] }

@@ -32,15 +32,12 @@ const exchanges = (transcript: string): ReadonlyArray<Exchange> =>
     return { command, output }
   })
 
-/** Node 22 has no `RegExp.escape`. */
-const escaped = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&")
-
 /** Compiles a documented output to a pattern. */
 const pattern = (shown: ReadonlyArray<string>): RegExp =>
   new RegExp(
     `^${
       shown.map((line) =>
-        line.trim() === ANYTHING ? "(?:.*\n)*" : `${escaped(line.replaceAll(MEASURED, "#").trimEnd())}\n`
+        line.trim() === ANYTHING ? "(?:.*\n)*" : `${RegExp.escape(line.replaceAll(MEASURED, "#").trimEnd())}\n`
       ).join("")
     }$`,
   )
@@ -64,8 +61,6 @@ export const patched = (file: string, diff: string): string => {
 /** Where a document's commands run, and which of them are replaced. */
 export interface Stage {
   readonly folder: string
-  /** The Node executable; by default, the one that runs the tests. */
-  readonly node?: string
   /** A command to run instead, or `undefined` to take the output on trust. */
   readonly instead?: ReadonlyMap<string, string | undefined>
   /** Called before a command if files have changed, with all files and the names of the changed ones. */
@@ -82,13 +77,13 @@ interface Run {
 /** Runs local binaries directly, as npx would: starting npx takes longer than most of the commands. */
 const npx = `npx() { if [ -x "node_modules/.bin/$1" ]; then "node_modules/.bin/$@"; else command npx "$@"; fi; }`
 
-const run = (command: string, folder: string, node: string): Promise<Run> =>
+const run = (command: string, folder: string): Promise<Run> =>
   new Promise((resolve) => {
     const script = `exec 2>&1\n${npx}\n${command}\nstatus=$?\npwd >&3\nexit $status`
     const { FORCE_COLOR: _, ...inherited } = process.env
     const env = {
       ...inherited,
-      PATH: `${dirname(node)}:${inherited["PATH"]}`,
+      PATH: `${dirname(process.execPath)}:${inherited["PATH"]}`,
       NO_COLOR: "1",
       npm_config_prefer_offline: "true",
     }
@@ -110,7 +105,7 @@ const run = (command: string, folder: string, node: string): Promise<Run> =>
  */
 export const transcribe = async (
   document: string,
-  { folder: start, instead, node = process.execPath, onChange }: Stage,
+  { folder: start, instead, onChange }: Stage,
 ): Promise<string> => {
   let folder = start
   const files = new Map<string, string>()
@@ -121,7 +116,7 @@ export const transcribe = async (
     if (actual === undefined) return asShown
     if (changed.size > 0) onChange?.(new Map(files), [...changed])
     changed.clear()
-    const { folder: after, output, status } = await run(actual, folder, node)
+    const { folder: after, output, status } = await run(actual, folder)
     folder = after
     if (shown.length === 0 && status !== 0) throw new Error(`${command} ended with ${status}:\n${output}`)
     return shown.length === 0 || agrees(shown, output) ? asShown : [`$ ${command}`, ...normal(output)].join("\n")

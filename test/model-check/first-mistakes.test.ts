@@ -7,6 +7,7 @@ import { CompiledModel } from "../../model-check/engine/step/compiled-model.ts"
 import { outcomeText } from "../../model-check/report/reporters/outcome-text.ts"
 import { plain } from "../../model-check/report/text/paint.ts"
 import { type AnyModel, fair, machine, named, system, unordered, variables } from "../../src/index.ts"
+import { entryPointSources } from "../package/entry-points.ts"
 
 const { action, always, eventually, model } = variables({ on: Schema.Boolean })
 const switchOn = action((s) => !s.on && { on: true })
@@ -63,25 +64,25 @@ describe("a liveness violation", () => {
   })
 })
 
-describe("a runtime without Map.groupBy, such as Node 20", () => {
+describe("a runtime without getOrInsertComputed, such as Node 24", () => {
   const { engines } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"))
   const rejection = {
     _tag: "UnsupportedRuntime",
-    message:
-      `Touchstone needs Node ${engines.node}, or a runtime with the same built-ins, but this one has no Map.groupBy`,
+    message: `Touchstone needs Node ${/\d+/.exec(engines.node)} or later, or a runtime with the same built-ins, ` +
+      "but this one has no Map.prototype.getOrInsertComputed",
   }
   const lamp = model({ name: "lamp", initial: { on: false }, actions: { switchOn } })
 
   /** The result or exception of synchronous code, which runs without the built-in. */
   const without = (run: () => unknown): unknown => {
-    const descriptor = Object.getOwnPropertyDescriptor(Map, "groupBy")!
-    Reflect.deleteProperty(Map, "groupBy")
+    const descriptor = Object.getOwnPropertyDescriptor(Map.prototype, "getOrInsertComputed")!
+    Reflect.deleteProperty(Map.prototype, "getOrInsertComputed")
     try {
       return run()
     } catch (error) {
       return error
     } finally {
-      Object.defineProperty(Map, "groupBy", descriptor)
+      Reflect.defineProperty(Map.prototype, "getOrInsertComputed", descriptor)
     }
   }
 
@@ -90,11 +91,12 @@ describe("a runtime without Map.groupBy, such as Node 20", () => {
     expect(without(() => Effect.runSync(Effect.flip(graph(lamp, 9))))).toMatchObject({ reason: rejection })
   })
 
-  it("is rejected by the compiled model, and by a system with symmetric processes", () => {
+  it("is rejected by the compiled model", () => {
     expect(without(() => new CompiledModel(lamp))).toMatchObject(rejection)
-    const idle = processOf({ initial: {} })
-    const processes = [named("a", idle), named("b", idle)] as const
-    const define = () => system({ name: "pair", processes, symmetric: [["a", "b"]], network: unordered() }).model({})
-    expect(without(define)).toMatchObject(rejection)
+  })
+
+  it.each([...entryPointSources])("is rejected by %s before any other module runs", (_, file) => {
+    const [first] = /^(?:import|export) .*/m.exec(readFileSync(new URL(`../../${file}`, import.meta.url), "utf8"))!
+    expect(first).toMatch(/^import ".*\/supported-runtime\.ts"$/)
   })
 })

@@ -1,4 +1,5 @@
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core"
+import { parse } from "acorn"
 import { execFile } from "node:child_process"
 import {
   cpSync,
@@ -19,9 +20,8 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import { examples as documented, moduleOf } from "../docs/examples.ts"
 import { all } from "../support/replay.ts"
-import { long } from "../support/slow.ts"
 import { entryPointSources } from "./entry-points.ts"
-import { emptyFolder, install, installNode, pack } from "./packed-package.ts"
+import { emptyFolder, install, pack } from "./packed-package.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 const execute = (file: string, args: ReadonlyArray<string>, cwd: string) =>
@@ -202,22 +202,22 @@ describe("the packed package", () => {
     // This analysis is slow per entry point. The compiler checks all of them below.
     const analysis = await checkPackage(createPackageFromTarballData(packed), { entrypoints: ["."] })
     const problems = "problems" in analysis ? analysis.problems : []
-    // The package has only ES modules, which Node can `require` since 22.12, and resolves only through `exports`.
+    // The package has only ES modules, which Node can `require`, and resolves only through `exports`.
     const others = problems.filter((problem) =>
       !("resolutionKind" in problem && ["node10", "node16-cjs"].includes(problem.resolutionKind))
     )
     expect(others).toEqual([])
   })
 
-  it("is a download of less than 6 MB, and its dependencies unpack to less than 3 MB", () => {
+  it("is a download of less than 6 MB, and its dependencies unpack to less than 9 MB", () => {
     expect(statSync(tarball).size).toBeLessThan(6e6)
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
       return stat.isDirectory() ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 0) : stat.size
     }
     const modules = join(folder, "node_modules")
-    // `effect` is the user's own.
-    expect(sizeOf(modules) - sizeOf(join(modules, "touchstone")) - sizeOf(join(modules, "effect"))).toBeLessThan(3e6)
+    // `effect` is the user's own. Six of the megabytes are `amaro`.
+    expect(sizeOf(modules) - sizeOf(join(modules, "touchstone")) - sizeOf(join(modules, "effect"))).toBeLessThan(9e6)
   })
 
   it("installs no development dependencies or optional peers", () => {
@@ -336,13 +336,13 @@ describe("installed into an empty folder", () => {
     expect(status).toBe(0)
   })
 
-  it("simulates code under node:test, on the oldest Node, and under vitest, without fast-check", async () => {
+  it("simulates code under node:test and under vitest, without fast-check", async () => {
     const project = join(folder, "simulated")
     mkdirSync(join(project, "node_modules"), { recursive: true })
     symlinkSync(join(root, "node_modules/vitest"), join(project, "node_modules/vitest"))
     writeFileSync(join(project, "node.test.ts"), simulated("node:test"))
     writeFileSync(join(project, "vitest.test.ts"), simulated("vitest"))
-    expect(await execute(await installNode("22.19.0"), ["--test", "node.test.ts"], project))
+    expect(await execute(process.execPath, ["--test", "node.test.ts"], project))
       .toMatchObject({ status: 0, output: expect.stringContaining("pass 1") })
     expect(await execute(join(root, "node_modules/.bin/vitest"), ["run", "vitest.test.ts"], project))
       .toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
@@ -445,7 +445,7 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
 
   it("creates a project in which the printed steps work", async () => {
     const command = join(folder, "node_modules/.bin/touchstone")
-    const created = await execute("env", ["npm_config_user_agent=", command, "init", "my-protocol"], folder)
+    const created = await execute(command, ["init", "my-protocol"], folder)
     expect(created.output).toBe([
       "Created an example model, my-protocol/lease.ts, and example tests.",
       "To check the model and run the tests:",
@@ -488,75 +488,33 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
     })
   })
 
-  it("gives a new project its own Node, if the user's is too old", async () => {
-    const userAgent = "npm_config_user_agent=npm/10.8.2 node/v20.20.2 linux x64"
-    const { output } = await execute("env", [userAgent, "node_modules/.bin/touchstone", "init", "on-old-node"], folder)
-    const { node } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")).devDependencies
-    expect(output).toContain(`cannot run on your Node 20.20.2, so the project has its own Node ${node}.`)
-    expect(JSON.parse(readFileSync(join(folder, "on-old-node/package.json"), "utf8")))
-      .toMatchObject({ devDependencies: { node }, allowScripts: { node: true } })
-  })
-
-  it("loads each entry point on Node 20, or names the required version", async () => {
-    const old = await installNode("20.20.2")
-    const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
-    // fast-check 5 does not load on Node 20 itself.
-    const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@4.11.1", "vitest@5.1.2")
-    for (const path of Object.keys(exports).filter((path) => !path.endsWith(".json"))) {
-      const script = `await import("touchstone${path.slice(1)}").catch((error) => console.log(error.message))`
-      const { output } = await execute(old, ["--input-type=module", "--eval", script], project)
-      expect(output, `the entry point ${path}`).toMatch(/^$|^Touchstone needs Node >=22\.19/)
+  it("names the required Node from each entry point, on a runtime that lacks its built-ins", async () => {
+    const project = await install(tarball, "fast-check", "vitest")
+    for (const entryPoint of entryPointSources.keys()) {
+      const script = `delete Map.prototype.getOrInsertComputed
+        await import("${entryPoint}").catch((error) => console.log(error.message))`
+      const { output } = await execute(process.execPath, ["--input-type=module", "--eval", script], project)
+      expect(output, `the entry point ${entryPoint}`).toMatch(/^Touchstone needs Node 26 or later, .*\n$/)
     }
   })
 
-  long("names the required Node version on an older one", async () => {
-    const old = await installNode("20.0.0")
-    const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
-    expect(await execute(old, [main, "check", "./model.ts"], folder)).toEqual({
-      status: 2,
-      output: "touchstone needs Node >=22.19.0 <23 || >=24.0.0, but this is Node 20.0.0\n",
-    })
+  // A SyntaxError would come before the sentence that names the required Node.
+  it("has only syntax that Node 22 can parse", () => {
+    for (const file of files.filter((file) => file.endsWith(".js"))) {
+      const text = readFileSync(join(folder, "node_modules/touchstone", file), "utf8")
+      expect(() => parse(text, { ecmaVersion: 2024, sourceType: "module" }), `the file ${file}`).not.toThrow()
+    }
   })
 
-  // The package type should not matter, so other Node versions test one type each, unless TOUCHSTONE_ALL is set.
-  const types = ["commonjs", "none", "module"]
-  describe.each([
-    { version: "22.19.0", type: "commonjs" },
-    { version: "24.0.0", type: "none" },
-    { version: process.versions.node, type: "module" },
-  ])("on Node $version, the command", ({ type, version }) => {
-    let node = process.execPath
-    beforeAll(async () => {
-      if (version !== process.versions.node) node = await installNode(version)
-    })
-
-    it.each(all || version === process.versions.node ? types : [type])(
-      "loads every kind of file, in a package of type %s",
-      async (type) => {
-        const project = join(folder, `kinds-${version}-${type}`)
-        mkdirSync(project)
-        writeFileSync(join(project, "package.json"), JSON.stringify(type === "none" ? {} : { type }))
-        for (const [name, text] of Object.entries(kinds)) writeFileSync(join(project, name), text)
-        const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
-        const { output, status } = await execute(node, [main, "check", "--json", ...checked], project)
-        expect(output.trimEnd().split("\n").map((line) => (JSON.parse(line) as { suite: string }).suite)).toEqual(
-          checked,
-        )
-        expect(status).toBe(0)
-      },
-    )
-  })
-
-  long("explains that Node 26 cannot strip non-erasable syntax such as enums", async () => {
-    write("enum.ts", `enum Size { One = 1 }\n${model}`)
-    const node = await installNode("26.15.1")
-    const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
-    expect(await execute(node, [main, "check", "enum.ts"], folder)).toMatchObject({
-      status: 2,
-      output: expect.stringMatching(
-        /enum\.ts:1:1: TypeScript enum is not supported .*; Node 26\.15\.1 only strips types: /,
-      ),
-    })
+  it.each(["commonjs", "none", "module"])("loads every kind of file, in a package of type %s", async (type) => {
+    const project = join(folder, `kinds-${type}`)
+    mkdirSync(project)
+    writeFileSync(join(project, "package.json"), JSON.stringify(type === "none" ? {} : { type }))
+    for (const [name, text] of Object.entries(kinds)) writeFileSync(join(project, name), text)
+    const command = join(folder, "node_modules/.bin/touchstone")
+    const { output, status } = await execute(command, ["check", "--json", ...checked], project)
+    expect(output.trimEnd().split("\n").map((line) => (JSON.parse(line) as { suite: string }).suite)).toEqual(checked)
+    expect(status).toBe(0)
   })
 
   it("rejects a Schema from another copy of effect, naming its variable", async () => {

@@ -4,17 +4,7 @@
  * @module
  */
 import { execFile } from "node:child_process"
-import {
-  copyFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs"
+import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -80,20 +70,4 @@ export const install = async (tarball: string, ...besides: ReadonlyArray<string>
   writeFileSync(join(folder, "package.json"), JSON.stringify({ private: true, type: "module" }))
   await run("npm", ["install", "--no-audit", "--no-fund", tarball, ...besides], { cwd: folder })
   return folder
-}
-
-/** Installs and caches another Node version from its npm binary package, and returns the executable's path. */
-export const installNode = async (version: string): Promise<string> => {
-  const name = `node-${process.platform}-${process.arch}`
-  const folder = join(root, "node_modules/.cache/touchstone", `${name}-${version}`)
-  const cached = join(folder, "node")
-  if (!existsSync(cached)) {
-    mkdirSync(folder, { recursive: true })
-    copyFileSync(
-      join(await install(`${name}@${version}`), "node_modules", name, "bin/node"),
-      `${cached}.${process.pid}`,
-    )
-    renameSync(`${cached}.${process.pid}`, cached)
-  }
-  return cached
 }

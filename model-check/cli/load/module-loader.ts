@@ -30,10 +30,7 @@ const FALLBACK_PACKAGES = /^(touchstone|effect)(\/|$)/
 /** Matches user files. Packages are excluded, since they are already compiled and Node can load them. */
 const USER_FILE = /^file:(?!.*\/node_modules\/).*\.([cm]?[jt]s|[jt]sx|json)(?:\?|$)/
 
-/**
- * An ES module wrapper for a CommonJS or JSON file. Before 24.12, Node's own wrapper cannot `require` a module that a
- * hook loads.
- */
+/** An ES module wrapper for a CommonJS or JSON file. Node's own has only the exports that it can see in the source. */
 const asModule = (path: string): string => {
   const names = Object.keys(createRequire(path)(path) as object).filter((name) => name !== "default")
   return [
@@ -97,8 +94,7 @@ const load: LoadHookSync = (url, context, next) => {
   const text = readFileSync(path, "utf8")
   loadedTexts.set(path, hashOf(text))
   const extension = extname(path)
-  // Up to Node 24.4, `conditions` is a Set, contrary to the documentation.
-  const isRequired = new Set(context.conditions).has("require")
+  const isRequired = context.conditions.includes("require")
   if (extension === ".json") {
     if (isRequired || "type" in context.importAttributes) return next(url, context)
     return { format: "module", source: asModule(path), shortCircuit: true }

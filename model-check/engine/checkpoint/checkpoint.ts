@@ -192,8 +192,6 @@ class FileWriter {
   }
 
   write(bytes: Uint8Array): void {
-    // Skip an empty array: Node 22's `crc32` returns 0 for it, which would reset the checksum.
-    if (bytes.length === 0) return
     const { crc32, fs } = node()
     for (let at = 0; at < bytes.length;) at += fs.writeSync(this.#descriptor, bytes, at)
     this.sum = crc32(bytes, this.sum)

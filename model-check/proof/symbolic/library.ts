@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { groupBy } from "../../../src/model/validation/runtime-support.ts"
 import { isUniqueBy, only } from "../../../src/system/proof/lists.ts"
 import { exactOr } from "./approximation.ts"
 import { replaceCallbackWrappers } from "./callbacks.ts"
@@ -103,7 +102,7 @@ export const replaceLibrary = ({ andThen, majority, returnedJson, untyped: { nex
       ? andThen(start, ...all)
       : callMethod(all, "reduce", [trust((before: unknown, step: unknown) => andThen(before, step)), start])
   })
-  for (const native of [groupBy, Map.groupBy]) replacements.set(native, (...args) => grouped(...unspread(args)))
+  replacements.set(Map.groupBy, (...args) => grouped(...unspread(args)))
   replaceCallbackWrappers(returnedJson)
   replacements.set(only, (all) => exactOr(() => onlyElement(partsOf(all)), arbitrary))
   replacements.set(isUniqueBy, (all, keyOf) => {

@@ -62,8 +62,7 @@ export const isPlain = (object: object): boolean => {
 export const isOfSubclass = (object: object): boolean => !isPlain(Object.getPrototypeOf(object) ?? object)
 
 /** `instanceof Error`, in any realm. */
-export const isError = (value: unknown): value is Error =>
-  value instanceof Error || types.isNativeError(value) || value instanceof DOMException
+export const isError = (value: unknown): value is Error => value instanceof Error || Error.isError(value)
 
 /** Whether `await` would wait for a value. */
 export const isThenable = (value: unknown): value is PromiseLike<unknown> =>

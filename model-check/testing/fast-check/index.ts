@@ -5,6 +5,8 @@
  *
  * @module touchstone/fast-check
  */
+import "../../../src/model/validation/supported-runtime.ts"
+
 export {
   type BehaviourOptions,
   behaviours,

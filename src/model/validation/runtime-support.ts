@@ -1,5 +1,5 @@
 /**
- * Detects a JavaScript runtime that is too old, such as Node 20, before a missing built-in causes a `TypeError`.
+ * Detects a JavaScript runtime that is too old, such as Node 24, before a missing built-in causes a `TypeError`.
  *
  * It tests for features instead of versions, because the library also runs on Bun, on Deno and in browsers.
  *
@@ -13,29 +13,17 @@ import { Data } from "effect"
  * @category Errors
  */
 export class UnsupportedRuntime extends Data.TaggedError("UnsupportedRuntime")<{
-  /** The name of the built-in, such as `Map.groupBy`. */
+  /** The name of the built-in, such as `Map.prototype.getOrInsertComputed`. */
   readonly missing: string
 }> {
   override get message(): string {
-    return "Touchstone needs Node >=22.19.0 <23 || >=24.0.0, or a runtime with the same built-ins, " +
-      `but this one has no ${this.missing}`
+    return `Touchstone needs Node 26 or later, or a runtime with the same built-ins, but this one has no ${this.missing}`
   }
 }
 
-/** @throws {@link UnsupportedRuntime} unless the runtime has each family of recent built-ins that Touchstone uses. */
+/** @throws {@link UnsupportedRuntime} unless the runtime has the newest built-in that Touchstone uses. */
 export const requireSupportedRuntime = (): void => {
-  const builtIns: { readonly [name: string]: unknown } = {
-    "Map.groupBy": Map.groupBy,
-    "Set.prototype.difference": Set.prototype.difference,
-    "Iterator.prototype.every": [].values().every,
-    "Promise.withResolvers": Promise.withResolvers,
+  if (Map.prototype.getOrInsertComputed === undefined) {
+    throw new UnsupportedRuntime({ missing: "Map.prototype.getOrInsertComputed" })
   }
-  const missing = Object.keys(builtIns).find((name) => builtIns[name] === undefined)
-  if (missing !== undefined) throw new UnsupportedRuntime({ missing })
-}
-
-/** `Map.groupBy`, for code that runs while a model is defined, and so before a check could reject the runtime. */
-export const groupBy = <K, A>(items: Iterable<A>, keyOf: (item: A, index: number) => K): Map<K, Array<A>> => {
-  requireSupportedRuntime()
-  return Map.groupBy(items, keyOf)
 }

@@ -1,6 +1,6 @@
 /**
- * Rejects an old JavaScript runtime when it is imported. An entry point whose modules use recent built-ins while they
- * load imports this first, so that the error names the version that Touchstone needs.
+ * Rejects an old JavaScript runtime when it is imported. Every entry point imports this first, so that the error names
+ * the version that Touchstone needs. A bundler may drop that import, so a check tests the runtime again.
  *
  * @module
  */

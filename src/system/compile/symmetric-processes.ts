@@ -6,7 +6,6 @@
 import type { NameEncoding } from "../../model/reduction/name-encoding.ts"
 import { validateDistinctNames } from "../../model/reduction/symmetric.ts"
 import { firstDuplicate, invalid } from "../../model/validation/definition.ts"
-import { groupBy } from "../../model/validation/runtime-support.ts"
 import { encode } from "../../model/values/encoding.ts"
 import type { Blueprint } from "../blueprint.ts"
 import { haveSymmetricLinks } from "../environment/breakable.ts"
@@ -30,9 +29,10 @@ export const symmetricSetsOf = (
   if (duplicate !== undefined) throw invalid(`in the system ${name}, symmetric lists ${duplicate} twice`)
   const faultSignature = (process: string) =>
     encode(faults.map(({ groups, of }) => [of, ...groups.map((group) => group.of)].map((all) => all.includes(process))))
-  const byFaults = (list: ReadonlyArray<string>) => [...groupBy(list, faultSignature).values()]
+  const byFaults = (list: ReadonlyArray<string>) => [...Map.groupBy(list, faultSignature).values()]
   const byLinks = (list: ReadonlyArray<string>) => [
-    ...groupBy(list, (process) => list.find((first) => haveSymmetricLinks(network, names, first, process))).values(),
+    ...Map.groupBy(list, (process) => list.find((first) => haveSymmetricLinks(network, names, first, process)))
+      .values(),
   ]
   return symmetric.flatMap(byFaults).flatMap(byLinks).filter(({ length }) => length > 1)
 }

@@ -5,7 +5,6 @@
  */
 import { InvalidDefinition } from "../../model/errors.ts"
 import { knownOptions } from "../../model/validation/options.ts"
-import { groupBy } from "../../model/validation/runtime-support.ts"
 import type { Behaviour, Machine } from "../process/machine.ts"
 import { andThen, type Context, ignore, type Reaction, type Tagged } from "../process/process.ts"
 
@@ -44,7 +43,7 @@ export const chainHandlers = (handlers: ReadonlyArray<Handler>): Handler => (sta
 /** Merges handler tables. Handlers of the same event run in order. */
 const mergeHandlers = (all: ReadonlyArray<Handlers>): Handlers =>
   Object.fromEntries(
-    [...groupBy(all.flatMap((handlers) => Object.entries(handlers)), ([event]) => event)]
+    [...Map.groupBy(all.flatMap((handlers) => Object.entries(handlers)), ([event]) => event)]
       .map(([event, handlers]) => [event, chainHandlers(handlers.map(([, on]) => on))]),
   )
 

@@ -29,7 +29,7 @@ export class NodeHost {
   sent: (to: string, text: string) => void = () => {}
 
   constructor(program: string) {
-    this.#process = fork(program, { execArgv: ["--disable-warning=ExperimentalWarning"] })
+    this.#process = fork(program, { execArgv: [] })
     this.#process.on("message", (message: FromHost) => {
       if (message._tag === "Sent") return this.sent(message.to, message.text)
       const returned = this.#returns.get(message.call)

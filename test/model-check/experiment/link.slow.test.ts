@@ -8,7 +8,6 @@ const LINK = new URL("../../../model-check/experiment/link.ts", import.meta.url)
 const outputOf = (script: string) =>
   promisify(execFile)(process.execPath, [
     "--input-type=module",
-    "--disable-warning=ExperimentalWarning",
     "-e",
     `import { once } from "node:events"
 import { connect, createServer } from "node:net"

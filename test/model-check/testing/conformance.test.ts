@@ -286,8 +286,7 @@ describe("an observation", () => {
       "shop: observe returns last, but never any of its keys; return some of them, or omit it",
     ],
   ])("must match the model's declared variables: %o", async (observed, expected) => {
-    // On Node 22, promises carry symbols once any test has used an `AsyncLocalStorage`.
-    expect((await failureOf(after(observed as object)))?.replace(/\{Symbol.*?\}/, "{}")).toBe(expected)
+    expect(await failureOf(after(observed as object))).toBe(expected)
   })
 })
 

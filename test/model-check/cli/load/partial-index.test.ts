@@ -1,9 +1,7 @@
 import { readFileSync } from "node:fs"
-import { join } from "node:path"
-import { fileURLToPath, pathToFileURL } from "node:url"
+import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 import { partFor, partOf } from "../../../../model-check/cli/load/partial-index.ts"
-import { scratchFolder } from "../../../support/scratch-folder.ts"
 
 const INDEX = import.meta.resolve("effect")
 const indexFor = (text: string, url: string): string => partFor("effect", url, () => text)
@@ -12,8 +10,7 @@ const indexFor = (text: string, url: string): string => partFor("effect", url, (
 const exportsFor = async (text: string): Promise<object> => {
   const part = partOf(readFileSync(fileURLToPath(INDEX), "utf8"), indexFor(text, INDEX))
   const source = part.replaceAll(`"./`, `"${new URL(".", INDEX)}`)
-  // Node 22.19 cannot import these modules from a `data:` URL.
-  return await import(pathToFileURL(join(scratchFolder({ "part.mjs": source }), "part.mjs")).href) as object
+  return await import(`data:text/javascript,${encodeURIComponent(source)}`) as object
 }
 
 it.each([

@@ -3,7 +3,6 @@ import fs from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import v8 from "node:v8"
-import zlib from "node:zlib"
 import { afterAll, afterEach, expect, it, vi } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { RECORD } from "../../../../model-check/engine/checkpoint/checkpoint.ts"
@@ -91,9 +90,7 @@ it("resumes from the previous checkpoint if the last one is torn", async () => {
   expect(await checked(folder, Infinity)).toMatchObject({ verdict: "holds", distinct: 56, generated: 154 })
 })
 
-it("detects a changed journal where the checksum of no bytes is 0, as on Node 22", async () => {
-  const { crc32 } = zlib
-  vi.spyOn(zlib, "crc32").mockImplementation((bytes, sum) => Buffer.byteLength(bytes) === 0 ? 0 : crc32(bytes, sum))
+it("detects a changed journal", async () => {
   const [intact, changed] = [join(root, "intact journal"), join(root, "changed journal")]
   for (const folder of [intact, changed]) await checked(folder)
   const journal = fs.readFileSync(join(changed, "run-1/0.states"))
