@@ -3,8 +3,11 @@
  *
  * @module
  */
+import fs from "node:fs"
 import type { Actor } from "../base/actor.ts"
 import { captureStack } from "../base/source-place.ts"
+import { isUnderTest } from "./background-work.ts"
+import type { Interception } from "./interception.ts"
 
 /** Node's `Immediate`. */
 interface Immediate {
@@ -19,4 +22,15 @@ export const interceptBlobRead = (actor: Actor, type: string, resource: object):
   const release = actor.environment.holdStep()
   Object.assign(resource, { _onImmediate: () => (resume(), release()) })
   return true
+}
+
+/** Native code would read the `Blob` of a file later, and unseen. So the file is read when it is opened. */
+export const interceptFileBlobs = (interception: Interception): void => {
+  interception.substitute(fs, "openAsBlob", (actor, [path, options], original) => {
+    if (!isUnderTest(actor)) return original(path, options)
+    return fs.promises.readFile(path).then((bytes) => new Blob([bytes], options))
+  })
+  interception.substitute(fs, "openAsBlobSync", (actor, [path, options], original) => {
+    return isUnderTest(actor) ? new Blob([fs.readFileSync(path)], options) : original(path, options)
+  })
 }

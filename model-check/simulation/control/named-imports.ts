@@ -6,11 +6,24 @@
  *
  * @module
  */
-import { syncBuiltinESMExports } from "node:module"
+import { isBuiltin, syncBuiltinESMExports } from "node:module"
 import vm from "node:vm"
 
 /** The modules whose functions a simulation replaces. */
-const BUILT_INS = ["crypto", "dns", "dns/promises", "fs", "process", "timers", "timers/promises"]
+const BUILT_INS = [
+  "crypto",
+  "dns",
+  "dns/promises",
+  "fs",
+  "os",
+  "perf_hooks",
+  "process",
+  "sqlite",
+  "timers",
+  "timers/promises",
+  "util",
+  "v8",
+]
 
 const snapshots = new Set<vm.SyntheticModule>()
 let search: Promise<void> | undefined
@@ -28,7 +41,7 @@ const findSnapshots = async (): Promise<void> => {
     },
   })
   try {
-    await Promise.all(BUILT_INS.flatMap((name) => [name, `node:${name}`]).map((specifier) => import(specifier)))
+    await Promise.all(BUILT_INS.flatMap((name) => [name, `node:${name}`]).filter(isBuiltin).map((id) => import(id)))
   } finally {
     Object.defineProperty(prototype, "namespace", descriptor)
   }

@@ -35,10 +35,10 @@ const exit = (actor: Actor, call: string, isFailure: boolean): void => {
   throw environment.abort(new SimulationError({ reason: "escaped", message }))
 }
 
-/** Intercepts `process.exit`, `process.abort`, and a signal that the process sends to itself. */
+/** Intercepts `process.exit`, `process.abort`, `process.execve`, and a signal that the process sends to itself. */
 export const interceptExit = (interception: Interception): void => {
   for (const holder of new Set([process, realProcess])) {
-    for (const key of ["exit", "abort", "kill"]) {
+    for (const key of ["exit", "abort", "kill", "execve"]) {
       interception.wrap(holder, key, (original, self, args) => {
         // A package is evaluated outside the simulation, but within its program.
         const actor = owningActor() ? interception.owner : currentProgram()?.scenario
@@ -47,7 +47,8 @@ export const interceptExit = (interception: Interception): void => {
           return Reflect.apply(original, self, args)
         }
         const call = `process.${key}(${key === "exit" ? args[0] ?? "" : ""})`
-        return exit(actor, call, key !== "exit" || Number(args[0] ?? process.exitCode ?? 0) !== 0)
+        const isFailure = key === "exit" ? Number(args[0] ?? process.exitCode ?? 0) !== 0 : key !== "execve"
+        return exit(actor, call, isFailure)
       })
     }
   }

@@ -7,6 +7,7 @@ import nodeCrypto from "node:crypto"
 import type { Actor } from "../base/actor.ts"
 import { callingPackage } from "../base/source-place.ts"
 import { programOf } from "../remote/program.ts"
+import { wallClock } from "./clocks.ts"
 import type { Interception } from "./interception.ts"
 
 /** Unlike an id, such a number typically decides something: a delay, a server, a sample. */
@@ -51,9 +52,10 @@ const fill = <A extends ArrayBufferView | ArrayBuffer>(actor: Actor, target: A, 
   return target
 }
 
-const uuid = (actor: Actor): string => {
+const uuid = (actor: Actor, version: 4 | 7): string => {
   const bytes = fill(actor, Buffer.alloc(16))
-  bytes[6] = bytes[6] & 0x0f | 0x40
+  if (version === 7) bytes.writeUIntBE(wallClock(actor), 0, 6)
+  bytes[6] = bytes[6] & 0x0f | version << 4
   bytes[8] = bytes[8] & 0x3f | 0x80
   return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")
 }
@@ -69,9 +71,10 @@ export const interceptRandomness = (interception: Interception): void => {
     })
 
   interception.substitute(Math, "random", (actor, _, original) => fillsBuffer(actor) ? original() : fraction(actor))
-  interception.substitute(crypto, "randomUUID", uuid)
+  interception.substitute(crypto, "randomUUID", (actor) => uuid(actor, 4))
   interception.substitute(crypto, "getRandomValues", (actor, [target]) => fill(actor, target))
-  generator("randomUUID", uuid)
+  generator("randomUUID", (actor) => uuid(actor, 4))
+  generator("randomUUIDv7", (actor) => uuid(actor, 7))
   generator("randomBytes", (actor, size) => fill(actor, Buffer.alloc(size)))
   generator("randomFill", fill)
   generator("randomFillSync", fill)

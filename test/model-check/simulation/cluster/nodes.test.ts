@@ -131,12 +131,7 @@ describe("a cluster", () => {
   it("is partitioned completely or in part, and heals", () =>
     drive((world) => {
       const nodes = world.cluster("n", 3, member)
-      // On Node 22, the callback of `Array.fromAsync` loses the async context, and with it the calling process.
-      const links = async (): Promise<Array<string>> => {
-        const reached: Array<string> = []
-        for (const { local } of nodes) reached.push(await local.reaches())
-        return reached
-      }
+      const links = (): Promise<Array<string>> => Array.fromAsync(nodes, ({ local }) => local.reaches())
       return async () => {
         world.partition([nodes[0]])
         assert.deepEqual(await links(), ["0", "12", "12"])

@@ -39,7 +39,7 @@ const assumptionsOf = async (scenario: Scenario, options?: SimulationOptions): P
 }
 
 it.each<[string, () => Promise<unknown>]>([
-  ["does real I/O (MESSAGEPORT)", useChannel],
+  ["does real I/O (MessageChannel or BroadcastChannel)", useChannel],
   ["starts a real timer", () => savedSleep(1)],
 ])("warns of a handler that %s, which hides its race", async (what, wait) => {
   const { verdict, warnings } = await simulate((world) => {

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { get } from "node:http"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -7,6 +7,7 @@ import { DatabaseSync } from "node:sqlite"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
+import { populate } from "../control/file-functions.ts"
 import { bodyOf, listening } from "../loopback.ts"
 import { DESTRUCTIVE, HARMLESS, UNDATED } from "./older-files.ts"
 
@@ -19,8 +20,7 @@ describe("a file that is older than the test, at a future date", () => {
   beforeAll(() => {
     root = mkdtempSync(join(tmpdir(), "older-"))
     for (const name of [...Object.keys({ ...DESTRUCTIVE, ...HARMLESS }), UNDATED]) {
-      mkdirSync(join(root, name))
-      writeFileSync(join(root, name, "data"), "precious")
+      populate(join(root, name))
       const db = new DatabaseSync(join(root, name, "notes.db"))
       db.exec(`pragma synchronous = off; create table notes as select ${Date.now()} as at`)
       db.close()
@@ -52,7 +52,7 @@ describe("a file that is older than the test, at a future date", () => {
   })
 
   it("gets what is appended to it, and keeps its fresh rows", () => {
-    expect(contentsOf("appendFileSync")[0]).toMatch(/^precious!+$/)
+    expect(contentsOf("fs.appendFileSync")[0]).toMatch(/^precious(new)+$/)
     expect(contentsOf("a sweep of SQLite at the present")[1]).toBe(1)
   })
 })

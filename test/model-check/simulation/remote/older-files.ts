@@ -15,6 +15,7 @@ import {
   type SimulationOptions,
   type World,
 } from "../../../../model-check/simulation/index.ts"
+import { ADDS, DESTROYS, type Target, targetIn } from "../control/file-functions.ts"
 
 const DAY = 86_400_000
 
@@ -28,6 +29,12 @@ const after = (time: number, work: () => unknown): Case => (world) => {
 }
 
 const later = (work: () => unknown): Case => after(DAY, work)
+
+/** Is opened before each simulation. */
+let target: Target
+
+const laterEach = (calls: typeof DESTROYS): Record<string, Case> =>
+  Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, later(() => call(target))]))
 
 const saveAtomically = (text: string): void => {
   fs.writeFileSync("draft", text)
@@ -49,13 +56,8 @@ const sweepingNotes = (time: number, path: string, readOnly = false): Case => (w
 
 /** These would destroy the data. */
 export const DESTRUCTIVE: Record<string, Case> = {
-  unlinkSync: later(() => fs.unlinkSync("data")),
-  "promises.rm": later(() => fs.promises.rm("data")),
+  ...laterEach(DESTROYS),
   "rmSync of the folder": later(() => fs.rmSync(process.cwd(), { recursive: true })),
-  writeFileSync: later(() => fs.writeFileSync("data", "")),
-  "promises.writeFile": later(() => fs.promises.writeFile("data", "")),
-  copyFileSync: later(() => fs.copyFileSync("notes.db", "data")),
-  "a rename of the file": later(() => fs.renameSync("data", "trash")),
   "an atomic save": later(() => saveAtomically("")),
   "an atomic save after an earlier one": (world) => {
     const save = world.remote("store", async (text: string) => saveAtomically(text))
@@ -63,7 +65,6 @@ export const DESTRUCTIVE: Record<string, Case> = {
   },
   "a write through a new link": later(() => (fs.symlinkSync("data", "link"), fs.writeFileSync("link", ""))),
   "a write into the open file": whileOpen("r+", (descriptor) => fs.writeSync(descriptor, Buffer.from("x"), 0, 1, 0)),
-  "a truncation of the open file": whileOpen("r+", (descriptor) => fs.ftruncateSync(descriptor)),
   "a call of the final check": (world) => {
     const sweep = world.remote("store", async () => fs.unlinkSync("data"))
     world.process("ann", () => sleep(DAY))
@@ -75,8 +76,13 @@ export const DESTRUCTIVE: Record<string, Case> = {
 /** These must hold. */
 export const HARMLESS: Record<string, Case> = {
   "a deletion within the first minute": after(60_000, () => fs.rmSync("data", { force: true })),
-  appendFileSync: later(() => fs.appendFileSync("data", "!")),
-  "promises.appendFile": later(() => fs.promises.appendFile("data", "!")),
+  ...laterEach(ADDS),
+  ...process.platform === "linux" && {
+    "a write at the end of a file that is also readable": later(() => {
+      fs.readFileSync(target.handle.fd)
+      fs.writeSync(target.handle.fd, "!")
+    }),
+  },
   "an append to the open file": whileOpen("a", (descriptor) => fs.writeSync(descriptor, "!")),
   "a new file in the older folder": later(() => (fs.writeFileSync("new", ""), fs.unlinkSync("new"))),
   "an exclusive creation that fails": later(() => fs.promises.writeFile("data", "", { flag: "wx" }).catch(() => {})),
@@ -112,7 +118,9 @@ if (process.argv[1] === import.meta.filename) {
   const outcomes: Record<string, string> = {}
   for (const [name, scenario] of Object.entries({ ...DESTRUCTIVE, ...HARMLESS, [UNDATED]: undated })) {
     process.chdir(join(process.argv[2], name))
+    target = await targetIn(process.cwd())
     outcomes[name] = await outcomeOf(scenario, name === UNDATED ? { replay: UNDATED_TOKEN } : {})
+    await target.handle.close()
   }
   console.log(JSON.stringify(outcomes))
 }
