@@ -151,3 +151,63 @@ describe("a participant with an unfinished transaction", () => {
     expect(await contentsOf(first)).toEqual({ entries: isYes ? [1] : [], prepared: false })
   })
 })
+
+describe("a participant behind a pooler", () => {
+  /** As in transaction mode, a client keeps its connection, and each transaction goes where `route` sends its start. */
+  const pooled = (route: (text: string) => Server, onWork: () => void) => ({
+    pool: () => {
+      const clients = new Map([first, second].map((server) => [
+        server,
+        new Client({ host: "127.0.0.1", port: server.port, user: "app", database: "postgres" }),
+      ]))
+      const connected = Promise.all(clients.values().map((client) => client.connect()))
+      let current = clients.get(first)!
+      const session = {
+        query: (text: string, values?: Array<unknown>) => {
+          if (current.getTransactionStatus() === "I") current = clients.get(route(text))!
+          if (text.startsWith("insert")) onWork()
+          return current.query(text, values)
+        },
+        release: (destroy: boolean) => void (destroy && current.query("rollback")),
+      }
+      const end = () => Promise.all(clients.values().map((client) => client.end()))
+      return { connect: () => connected.then(() => session), on: () => {}, end }
+    },
+  })
+
+  /** Starts all processes, and applies a first transaction, so that every connection has reached the right server. */
+  const running = Effect.fn(function*(route: (text: string) => Server, isYes = true, onWork = () => {}) {
+    const idle = { milliseconds: 600_000, commit: () => Effect.void, rollback: () => Effect.void }
+    const node = yield* database(new Map(), () => first, pooled(route, onWork))
+    const prepare = (id: string) =>
+      Effect.as(
+        Effect.orDie(node.until(({ decision, vote }) => vote === "yes" || decision !== "none", id)),
+        id === "t1" || isYes,
+      )
+    yield* participant(system, { name: "p2", store: inMemoryStore(), ...idle, prepare })
+    const coordinator = yield* serve(system, { name: "coordinator", store: inMemoryStore(), milliseconds: 600_000 })
+    yield* transact(coordinator, "t1", 1, { until: "applied" })
+    return Effect.tap(transact(coordinator, "t2", 2), node.until(isApplied, "t2"))
+  })
+
+  it("votes no on another server, and does no work there", async () => {
+    let reached = first
+    const onWork = vi.fn<() => void>()
+    const route = (text: string) => text.startsWith("begin") ? reached : first
+    const outcome = await run(Effect.flatMap(running(route, true, onWork), (next) => (reached = second, next)))
+    expect([outcome, onWork.mock.calls.length]).toEqual(["aborted", 1])
+  })
+
+  it.each([
+    ["commit", /^commit prepared/],
+    ["rollback", /^rollback prepared/],
+    ["commit", /^commit prepared|pg_prepared_xacts/],
+    ["rollback", /pg_terminate_backend/],
+  ])("repeats a %s if %s has reached another server", async (verb, misrouted) => {
+    let mistakes = 0
+    const route = (text: string) => misrouted.test(text) && mistakes-- > 0 ? second : first
+    await run(Effect.flatMap(running(route, verb === "commit"), (next) => (mistakes = 2, next)))
+    expect(mistakes).toBeLessThan(0)
+    expect(await contentsOf(first)).toEqual({ entries: verb === "commit" ? [1, 2] : [1], prepared: false })
+  })
+})

@@ -4,29 +4,27 @@
  *
  * @module
  */
-import { Effect, type Scope } from "effect"
+import { Effect } from "effect"
 import type { InvalidDefinition } from "../../../model/errors.ts"
 import { invalid } from "../../../model/validation/definition.ts"
-import { type PostgresFailed, query, type Session, sessionOf, type SessionPool } from "./sessions.ts"
+import { type PostgresFailed, query, type Session } from "./sessions.ts"
+
+const IDENTIFIER = "system_identifier::text as id from pg_control_system()"
 
 /** The system identifier of a server, which its physical replicas share. */
 export const serverIdOf = (session: Session): Effect.Effect<string, PostgresFailed> =>
-  Effect.map(query(session, "select system_identifier::text as id from pg_control_system()"), ({ rows }) => rows[0].id)
+  Effect.map(query(session, `select ${IDENTIFIER}`), ({ rows }) => rows[0].id)
 
-/** Like `sessionOf`, but rejects a new connection to another server, as after a change of a DNS record or a proxy. */
-export const sessionsOn = (server: string, name: string) => {
-  const verified = new WeakSet<Session>()
-  return Effect.fnUntraced(function*<S extends Session>(
-    pool: SessionPool<S>,
-  ): Effect.fn.Return<S, InvalidDefinition | PostgresFailed, Scope.Scope> {
-    const session = yield* sessionOf(pool)
-    if (!verified.has(session) && (yield* serverIdOf(session)) !== server) {
-      return yield* invalid(
-        `${name} now reaches another PostgreSQL server than at its start; restore the address, or restart ${name} ` +
-          "once all its transactions are finished",
-      )
-    }
-    verified.add(session)
-    return session
+/** Evaluates an SQL expression, and fails unless the participant's own server has done so. */
+export type Evaluate = (session: Session, expression: string) => Effect.Effect<any, InvalidDefinition | PostgresFailed>
+
+/** Checks the server in each statement, since a pooler keeps its clients' connections when its target changes. */
+export const evaluateOn = (server: string, name: string): Evaluate =>
+  Effect.fnUntraced(function*(session, expression) {
+    const { rows: [{ id, value }] } = yield* query(session, `select (${expression}) as value, ${IDENTIFIER}`)
+    if (id === server) return value
+    return yield* invalid(
+      `${name} now reaches another PostgreSQL server than at its start; restore the address, or restart ${name} ` +
+        "once all its transactions are finished",
+    )
   })
-}

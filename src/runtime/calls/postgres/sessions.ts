@@ -38,9 +38,8 @@ export interface SessionPool<S extends Session = Session> {
 export const request = <A>(call: () => PromiseLike<A>): Effect.Effect<A, PostgresFailed> =>
   Effect.tryPromise({ try: call, catch: (cause) => new PostgresFailed({ cause }) })
 
-/** Runs statements that have no parameters, and returns the result of the last. */
-export const query = (session: Session, text: string) =>
-  Effect.map(request(() => session.query(text)), (results) => [results].flat().at(-1)!)
+/** Runs statements that have no parameters. Only a single statement has a result of the declared type. */
+export const query = (session: Session, text: string) => request(() => session.query(text))
 
 /**
  * `pg` reports a broken connection as an event, which would end the process if nothing listened. No failure is lost: the
