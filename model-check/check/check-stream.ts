@@ -4,6 +4,7 @@
  * @module
  */
 import { Effect, Option, Stream } from "effect"
+import { rejectingAwait } from "../../src/model/awaitable.ts"
 import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import type { CheckFailed } from "../report/outcome/check-failed.ts"
@@ -31,14 +32,17 @@ export const checkStream = <M extends AnyModel>(
   model: M,
   options: Omit<CheckOptions, "onProgress"> = {},
 ): Stream.Stream<Progress | Report<PlainStateOf<M>>, CheckFailed> =>
-  Stream.suspend(() => {
-    const whole = new WholeCheck(model, options)
-    const next = Effect.map(whole.step(), (report) => {
-      const element = report as Report<PlainStateOf<M>> | undefined ?? whole.progress
-      return [
-        element === undefined ? [] : [element],
-        report === undefined ? Option.some(undefined) : Option.none(),
-      ] as const
-    })
-    return Stream.paginate(undefined, () => next).pipe(Stream.ensuring(whole.end()))
-  })
+  rejectingAwait(
+    Stream.suspend(() => {
+      const whole = new WholeCheck(model, options)
+      const next = Effect.map(whole.step(), (report) => {
+        const element = report as Report<PlainStateOf<M>> | undefined ?? whole.progress
+        return [
+          element === undefined ? [] : [element],
+          report === undefined ? Option.some(undefined) : Option.none(),
+        ] as const
+      })
+      return Stream.paginate(undefined, () => next).pipe(Stream.ensuring(whole.end()))
+    }),
+    "await cannot run checkStream(…), which is a Stream; await check(…), or iterate over Stream.toAsyncIterable(…)",
+  )

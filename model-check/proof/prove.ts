@@ -18,6 +18,7 @@ import { createRequire } from "node:module"
 import { extname } from "node:path"
 import { fileURLToPath } from "node:url"
 import { Worker } from "node:worker_threads"
+import { type Awaitable, awaitable } from "../../src/model/awaitable.ts"
 import { isProof, type Proof, serialOf } from "../../src/system/proof/proof.ts"
 import { type ProveOptions, withDefaults } from "./options.ts"
 import type { ProofResult } from "./result.ts"
@@ -131,5 +132,5 @@ export const startProver = Effect.fnUntraced(function*(options: ProveOptions, lo
 export const prove = (
   proof: Proof,
   options: ProveOptions = {},
-): Effect.Effect<ProofResult, SolverMissing | ProofFailed> =>
-  Effect.scoped(Effect.flatMap(startProver(options), (proveOne) => proveOne(proof)))
+): Awaitable<ProofResult, SolverMissing | ProofFailed> =>
+  awaitable(Effect.scoped(Effect.flatMap(startProver(options), (proveOne) => proveOne(proof))))

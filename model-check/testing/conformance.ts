@@ -10,7 +10,8 @@
  *
  * @module
  */
-import { Cause, Data, Effect, Exit, Predicate, Result, type Scope } from "effect"
+import { Cause, Context, Data, Effect, Exit, Predicate, Result, type Scope } from "effect"
+import { type Awaitable, awaitable } from "../../src/model/awaitable.ts"
 import type { AnyModel, Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
@@ -170,6 +171,8 @@ const callSystem = (call: () => unknown, milliseconds: number): Effect.Effect<Re
     Effect.map((exit) => {
       if (Exit.isSuccess(exit)) return Result.succeed(exit.value)
       const cause = Cause.squash(exit.cause)
+      // The test is incomplete, and the system has not diverged.
+      if (Context.isServiceNotFoundError(cause)) throw cause
       if (cause instanceof TimedOut) return Result.fail(`timed out after ${milliseconds} ms`)
       return Result.fail(`failed: ${cause instanceof Error ? String(cause) : showValue(cause)}`)
     }),
@@ -322,8 +325,8 @@ const shrinkAndReport = Effect.fnUntraced(function*(
 export const conforms = <V extends Variables, A, S, const F extends ActionImplementations<S, A>, R = never, Q = never>(
   model: Model<V, A>,
   options: ConformanceOptions<V, A, S, F, R, Q>,
-): Effect.Effect<Conformance, NotAsExpected, Exclude<R | Q | RequirementsOf<F[keyof F]>, Scope.Scope>> =>
-  Effect.gen(function*() {
+): Awaitable<Conformance, NotAsExpected, Exclude<R | Q | RequirementsOf<F[keyof F]>, Scope.Scope>> =>
+  awaitable(Effect.gen(function*() {
     rejectSystem("conforms(…)", model)
     const { replay, unreachable = {}, walks = 100 } = options
     const depth = options.depth ?? (model.processes === undefined ? DEPTH : SYSTEM_DEPTH)
@@ -374,7 +377,7 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
     }
     if (problems.length > 0) return yield* new NotAsExpected({ message: `${model.name}: ${problems.join("; ")}` })
     return { walks: walkCount, steps, taken, unseen }
-  })
+  }))
 
 /**
  * The promise version of {@link conforms}, for model-based testing in any test runner:

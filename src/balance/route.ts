@@ -4,6 +4,7 @@
  * @module
  */
 import { Data, Effect, Random } from "effect"
+import { type Awaitable, awaitable } from "../model/awaitable.ts"
 import { type Backend, type Balancer, InvalidBackends, type Membership, sampleChoice } from "./balancer.ts"
 
 /**
@@ -21,7 +22,7 @@ export class NoBackend extends Data.TaggedError("NoBackend") {
 type Route = <A, E, R>(
   request: (backend: string) => Effect.Effect<A, E, R>,
   key?: string,
-) => Effect.Effect<A, E | NoBackend, R>
+) => Awaitable<A, E | NoBackend, R>
 
 /**
  * Returns `route`, which runs a request on the next backend, and releases that afterwards. `healthy` gives the
@@ -42,8 +43,8 @@ export const routeOf = <S extends Membership, C>(
   balancer: Balancer<S, C>,
   backends: ReadonlyArray<Backend>,
   healthy: (name: string) => boolean = () => true,
-): Effect.Effect<Route, InvalidBackends> =>
-  Effect.gen(function*() {
+): Awaitable<Route, InvalidBackends> =>
+  awaitable(Effect.gen(function*() {
     let state = yield* Effect.catchDefect(
       Effect.sync(() => balancer.start(backends)),
       (cause) => cause instanceof InvalidBackends ? Effect.fail(cause) : Effect.die(cause),
@@ -55,7 +56,7 @@ export const routeOf = <S extends Membership, C>(
         state = chosen.state
         return chosen.backend === null ? Effect.fail(new NoBackend()) : Effect.succeed(chosen.backend)
       })
-    const route: Route = (use, key = "") =>
-      Effect.acquireUseRelease(pick(key), use, (backend) => Effect.sync(() => state = balancer.release(state, backend)))
+    const release = (backend: string) => Effect.sync(() => state = balancer.release(state, backend))
+    const route: Route = (use, key = "") => awaitable(Effect.acquireUseRelease(pick(key), use, release))
     return route
-  })
+  }))

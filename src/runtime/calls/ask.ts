@@ -5,6 +5,7 @@
  */
 import { Data, Effect, Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
+import { type Awaitable, awaitable } from "../../model/awaitable.ts"
 import type { InvalidDefinition } from "../../model/errors.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { statingEffect } from "../node/call-errors.ts"
@@ -71,8 +72,8 @@ const isExpired = Schema.is(Schema.TaggedStruct("SessionExpired", {}))
 export const askOf = <S, Operation, Result>(
   client: ServedNode<{ readonly waiting: boolean }, unknown, "ask">,
   _object: SequentialObject<S, Operation, Result>,
-): Effect.Effect<
-  (operation: Operation) => Effect.Effect<Result, OperationFailed | ResultLost | CallError>,
+): Awaitable<
+  (operation: Operation) => Awaitable<Result, OperationFailed | ResultLost | CallError>,
   NodeStopped | InvalidDefinition
 > => {
   const mutex = mutexOf(client, MAIN)
@@ -96,5 +97,5 @@ export const askOf = <S, Operation, Result>(
       message: `the session of ${client.name} has expired, and the operation may have been executed; raise maxSessions`,
     })
   }, statingEffect(partsOf(client), MAIN))
-  return Effect.as(client.begin(), ask)
+  return awaitable(Effect.as(client.begin(), (operation: Operation) => awaitable(ask(operation))))
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { Clock, Deferred, Effect, FiberSet, Latch, type Scope, Semaphore, Struct } from "effect"
+import { awaitable, needing } from "../../model/awaitable.ts"
 import type { InvalidDefinition } from "../../model/errors.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
@@ -16,7 +17,7 @@ import { attempt, MAIN } from "../node/node-parts.ts"
 import type { NodeOptions, RunnableSystem } from "../options.ts"
 import type { ListenFailed, StoreFailed, Transport } from "../ports.ts"
 import type { StoreMismatch } from "../storage/log.ts"
-import { serve, type ServedNode, type ServeOptions } from "./serve.ts"
+import { type AwaitableNode, serve, type ServedNode, type ServeOptions } from "./serve.ts"
 import { partsOf } from "./served-parts.ts"
 
 /** How long a participant that closes waits for its outcomes. */
@@ -125,7 +126,7 @@ export const participant = <const L extends Processes, P = never, C = never, R =
     }
     & TransactionalResource<PayloadOf<StateOf<L[number]["process"]>>, P, C, R>,
 ): Effect.Effect<
-  ServedNode<StateOf<Exclude<L[number], { readonly name: "coordinator" }>["process"]>>,
+  AwaitableNode<StateOf<Exclude<L[number], { readonly name: "coordinator" }>["process"]>>,
   InvalidDefinition | ListenFailed | StoreFailed | StoreMismatch,
   Transport | Scope.Scope | P | C | R
 > =>
@@ -178,7 +179,7 @@ export const participant = <const L extends Processes, P = never, C = never, R =
       yield* Effect.ignore(choose("applied", {}, id))
     })
 
-    const node: ServedNode = yield* serve<Processes, string, {}, P | C | R>(system, {
+    const node: AwaitableNode = yield* serve<Processes, string, {}, P | C | R>(system, {
       ...Struct.omit(options, ["prepare", "commit", "rollback", "concurrency", "endFinished"]),
       inputs: { vote: (id, { work }) => vote(id, work.payload) },
       changed: Effect.fnUntraced(function*(id, state) {
@@ -200,12 +201,12 @@ export const participant = <const L extends Processes, P = never, C = never, R =
       return knownOutcomesApplied(node)
     })
     // An outcome counts as applied only after its callback, so a call from that callback must neither fail nor wait.
-    const end: ServedNode["end"] = (id = MAIN) =>
-      Effect.suspend(() => {
+    const end: AwaitableNode["end"] = (id = MAIN) =>
+      awaitable(Effect.suspend(() => {
         const { instances, queue } = partsOf(node)!
         const state = instances.latestStateOf(id)
         const isApplying = state !== undefined && isUnapplied(state) && !Deferred.isDoneUnsafe(queue.stopped)
         return isApplying ? Effect.sync(() => void toEnd.add(id)) : node.end(id)
-      })
+      }))
     return { ...node, end }
-  })
+  }).pipe(needing("participant", ["Scope", "Transport"]))

@@ -4,6 +4,7 @@
  * @module
  */
 import { Effect, Schema } from "effect"
+import { type Awaitable, awaitable } from "../../model/awaitable.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { show, showThrown } from "../../model/values/show.ts"
 import { losslessCodec, withPlainBytes } from "../codec.ts"
@@ -47,7 +48,7 @@ export const propose = <A>(
   node: ServedNode<Proposer<A>, unknown, "propose">,
   instance: string,
   value: NoInfer<A>,
-): Effect.Effect<A, CallError> =>
+): Awaitable<A, CallError> =>
   Effect.gen(function*() {
     const parts = partsOf(node)
     if (parts?.process.valueSchema === undefined) {
@@ -69,4 +70,4 @@ export const propose = <A>(
       catch: (cause) =>
         inDoubt({ reason: `the value of ${instance} was proposed with another Schema: ${showThrown(cause)}` }),
     })
-  }).pipe(statingEffect(partsOf(node), instance))
+  }).pipe(statingEffect(partsOf(node), instance), awaitable)

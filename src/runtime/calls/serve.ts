@@ -4,11 +4,13 @@
  * @module
  */
 import { Deferred, Effect, Exit, Layer, Scope, Struct } from "effect"
+import { type Awaitable, needing } from "../../model/awaitable.ts"
 import type { InvalidDefinition } from "../../model/errors.ts"
 import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { deepCopy } from "../../model/values/copy.ts"
 import type { Processes, ProcessNamed } from "../../system/blueprint.ts"
 import type { InputsOf, ReplyOf, StateOf } from "../../system/process/process.ts"
+import { type AwaitableCalls, withAwaitableCalls } from "../node/awaitable-calls.ts"
 import { type Application, environment } from "../node/environment.ts"
 import type { NodeStopped } from "../node/event-queue.ts"
 import { attempt, MAIN, type StartedNode } from "../node/node-parts.ts"
@@ -103,6 +105,21 @@ export interface ServedNode<S = any, R = any, I extends string = string> extends
   ) => Effect.Effect<Exclude<A, false | null | undefined>, NodeStopped | InstanceEnded>
 }
 
+/**
+ * A {@link ServedNode} whose calls you can also `await`.
+ *
+ * @category Nodes
+ */
+export interface AwaitableNode<S = any, R = any, I extends string = string>
+  extends AwaitableCalls<Omit<ServedNode<S, R, I>, "until">>
+{
+  /** Waits for a state, as {@link ServedNode.until} does. */
+  readonly until: <A>(
+    find: (state: S) => A,
+    instance?: string,
+  ) => Awaitable<Exclude<A, false | null | undefined>, NodeStopped | InstanceEnded>
+}
+
 /** The errors of any call that waits for an instance of a node. */
 export type CallError = NodeStopped | InstanceEnded | InvalidDefinition
 
@@ -154,7 +171,7 @@ export const serve = <const L extends Processes, const N extends L[number]["name
   system: RunnableSystem<L>,
   options: ServeOptions<N, ServedProcess<L, N>, I, R>,
 ): Effect.Effect<
-  ServedNode<StateOf<ServedProcess<L, N>>, ReplyOf<ServedProcess<L, N>>, InputNameOf<ProcessNamed<L, N>>>,
+  AwaitableNode<StateOf<ServedProcess<L, N>>, ReplyOf<ServedProcess<L, N>>, InputNameOf<ProcessNamed<L, N>>>,
   InvalidDefinition | ListenFailed | StoreFailed | StoreMismatch,
   Transport | Scope.Scope | ServicesOf<I> | R
 > =>
@@ -175,5 +192,5 @@ export const serve = <const L extends Processes, const N extends L[number]["name
       Scope.provide(scope),
       Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause))),
     )
-    return withParts({ ...methods, until: untilOf(node) }, node)
-  })
+    return withParts(withAwaitableCalls({ ...methods, until: untilOf(node) }) as AwaitableNode, node)
+  }).pipe(needing("serve", ["Scope", "Transport"]))

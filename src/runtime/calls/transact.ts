@@ -4,6 +4,7 @@
  * @module
  */
 import { Effect, Schema } from "effect"
+import { type Awaitable, awaitable } from "../../model/awaitable.ts"
 import type { InvalidDefinition } from "../../model/errors.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { knownOptions } from "../../model/validation/options.ts"
@@ -61,7 +62,7 @@ export const transact = <A>(
   id: string,
   payload: NoInfer<A>,
   options: { readonly until?: "decided" | "applied" | undefined } = {},
-): Effect.Effect<"committed" | "aborted", CallError> =>
+): Awaitable<"committed" | "aborted", CallError> =>
   Effect.gen(function*() {
     const parts = partsOf(coordinator)
     // The coordinator of another protocol would start the transaction without its payload.
@@ -101,4 +102,4 @@ export const transact = <A>(
     }
     if (until === "applied") yield* Effect.raceFirst(rejection, coordinator.until(({ finished }) => finished, id))
     return committed ? "committed" : "aborted"
-  }).pipe(statingEffect(partsOf(coordinator), id))
+  }).pipe(statingEffect(partsOf(coordinator), id), awaitable)

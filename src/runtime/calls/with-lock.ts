@@ -4,6 +4,7 @@
  * @module
  */
 import { Data, type Duration, Effect, Fiber, Option, Random, type Semaphore } from "effect"
+import { type Awaitable, awaitable, rejectingAwait } from "../../model/awaitable.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { MAIN, type StartedNode } from "../node/node-parts.ts"
 import { beginWithin } from "../node/process-node.ts"
@@ -35,7 +36,9 @@ type Client<S = ClientState, I extends string = "acquire" | "release"> = ServedN
 /** Runs an Effect under a lock. A function receives the client's state at the grant. */
 type Guard<S> = <A, E, R>(
   section: Effect.Effect<A, E, R> | ((granted: S) => Effect.Effect<A, E, R>),
-) => Effect.Effect<A, E | LeaseEnded | CallError, R>
+) => Awaitable<A, E | LeaseEnded | CallError, R>
+
+const WITHOUT_SECTION = "withLock(…) alone acquires nothing; give it the critical section, as in withLock(…)(effect)"
 
 /** Waits until the client is idle or holds the lock, and returns its state. */
 const settled = Effect.fnUntraced(function*(client: Client, lock: string) {
@@ -90,6 +93,55 @@ const giveBack = (client: Client, lock: string, mutex: Semaphore.Semaphore): Eff
   return Effect.flatMap(attempt, (isReleased) => isReleased ? Effect.void : Effect.forkDetach(later))
 }
 
+const guardOf =
+  (client: Client<any, any>, lock: string, options?: { readonly extendEvery: Duration.Input }): Guard<any> =>
+  (section) => {
+    const leaseEnded = Effect.suspend(() => new LeaseEnded({ node: client.name, lock }))
+    const ended = Effect.andThen(client.until(({ phase }) => phase !== "holding", lock), leaseEnded)
+    // A section can finish ahead of an overdue timer, so its result counts only if there is still a lock to release.
+    const confirmed = Effect.flatMap(
+      client.choose("release", {}, lock),
+      (wasHeld) => wasHeld ? Effect.void : leaseEnded,
+    )
+    const extending = options === undefined
+      ? Effect.never
+      : Effect.forever(Effect.delay(client.choose("extend", {}, lock), options.extendEvery))
+    // The extensions outlast the race, which waits for the finalizers of an interrupted section.
+    const guarded = (granted: ClientState) =>
+      Effect.acquireUseRelease(
+        Effect.forkChild(extending),
+        (extensions) =>
+          Effect.raceFirst(
+            Effect.raceFirst(ended, Fiber.join(extensions)),
+            Effect.suspend(() => Effect.isEffect(section) ? section : section(granted)),
+          ),
+        Fiber.interrupt,
+      )
+    return awaitable(Effect.gen(function*() {
+      const parts = partsOf(client)
+      // The `begin` of a forgetful process enforces the limit itself.
+      if (parts?.instances.isForgetful === false && !parts.instances.has(lock)) {
+        yield* beginWithin(parts, lock, parts.maxInstances)
+      }
+      const mutex = mutexOf(client, lock)
+      let hasEntered = false
+      const turn = mutex.withPermit(
+        acquire(client, lock).pipe(
+          Effect.flatMap((granted) => {
+            hasEntered = true
+            return guarded(granted)
+          }),
+          Effect.tap(confirmed),
+          Effect.onError(() => giveBack(client, lock, mutex)),
+        ),
+      )
+      if (parts === undefined) return yield* turn
+      // This also ends the wait for the mutex, which an earlier request that is stuck may hold.
+      const obstacle = Effect.raceFirst(stranded(client, parts, lock), parts.fullPeers.rejection(lock))
+      return yield* Effect.raceFirst(Effect.catchIf(obstacle, () => hasEntered, () => Effect.never), turn)
+    }))
+  }
+
 /**
  * Acquires a lock, runs an Effect, and releases the lock. If the lease ends first, the Effect is interrupted, and the
  * result is {@link LeaseEnded}. It waits as long as the lock is taken or unreachable; `Effect.timeout` limits that.
@@ -143,51 +195,5 @@ export const withLock: {
     lock: string,
     options: { readonly extendEvery: Duration.Input },
   ): Guard<S>
-} =
-  (client: Client<any, any>, lock: string = MAIN, options?: { readonly extendEvery: Duration.Input }): Guard<any> =>
-  (section) => {
-    const leaseEnded = Effect.suspend(() => new LeaseEnded({ node: client.name, lock }))
-    const ended = Effect.andThen(client.until(({ phase }) => phase !== "holding", lock), leaseEnded)
-    // A section can finish ahead of an overdue timer, so its result counts only if there is still a lock to release.
-    const confirmed = Effect.flatMap(
-      client.choose("release", {}, lock),
-      (wasHeld) => wasHeld ? Effect.void : leaseEnded,
-    )
-    const extending = options === undefined
-      ? Effect.never
-      : Effect.forever(Effect.delay(client.choose("extend", {}, lock), options.extendEvery))
-    // The extensions outlast the race, which waits for the finalizers of an interrupted section.
-    const guarded = (granted: ClientState) =>
-      Effect.acquireUseRelease(
-        Effect.forkChild(extending),
-        (extensions) =>
-          Effect.raceFirst(
-            Effect.raceFirst(ended, Fiber.join(extensions)),
-            Effect.suspend(() => Effect.isEffect(section) ? section : section(granted)),
-          ),
-        Fiber.interrupt,
-      )
-    return Effect.gen(function*() {
-      const parts = partsOf(client)
-      // The `begin` of a forgetful process enforces the limit itself.
-      if (parts?.instances.isForgetful === false && !parts.instances.has(lock)) {
-        yield* beginWithin(parts, lock, parts.maxInstances)
-      }
-      const mutex = mutexOf(client, lock)
-      let hasEntered = false
-      const turn = mutex.withPermit(
-        acquire(client, lock).pipe(
-          Effect.flatMap((granted) => {
-            hasEntered = true
-            return guarded(granted)
-          }),
-          Effect.tap(confirmed),
-          Effect.onError(() => giveBack(client, lock, mutex)),
-        ),
-      )
-      if (parts === undefined) return yield* turn
-      // This also ends the wait for the mutex, which an earlier request that is stuck may hold.
-      const obstacle = Effect.raceFirst(stranded(client, parts, lock), parts.fullPeers.rejection(lock))
-      return yield* Effect.raceFirst(Effect.catchIf(obstacle, () => hasEntered, () => Effect.never), turn)
-    })
-  }
+} = (client: Client<any, any>, lock: string = MAIN, options?: { readonly extendEvery: Duration.Input }): Guard<any> =>
+  rejectingAwait(guardOf(client, lock, options), WITHOUT_SECTION)

@@ -5,6 +5,7 @@
  * @module
  */
 import { Effect, Metric } from "effect"
+import { needing } from "../../model/awaitable.ts"
 import { type Changes, Store, type StoreFailed } from "../ports.ts"
 import { newRun, REMEDY, type Stamp } from "./incarnation.ts"
 import { type StoredEntries, StoreMismatch } from "./log.ts"
@@ -92,7 +93,7 @@ export const recordedTrace = (
       String(instance).isWellFormed() ? read(`${keyOf("trace", instance)}/`) : Effect.succeed([])
     ),
     (lines) => lines.map(([, text]) => JSON.parse(text)),
-  )
+  ).pipe(needing("recordedTrace", ["Store"]))
 
 /** Buffers the changes of steps, and the effects that wait until they are durable. */
 export class Journal {

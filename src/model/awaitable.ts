@@ -1,0 +1,68 @@
+/**
+ * The meaning of `await` for the Effects that Touchstone returns.
+ *
+ * An Effect is only a description, so awaiting an ordinary one does nothing: a test would pass without its check, and a
+ * transaction would never start. Each of ours has a `then`, which either runs it or says how to run it.
+ *
+ * A promise cannot tell `await` from `return` in an async function, so that runs the Effect too. Code that accepts both
+ * Effects and promises must therefore test for an Effect first.
+ *
+ * @module
+ */
+import { Context, Effect } from "effect"
+import { invalid } from "./validation/definition.ts"
+
+/**
+ * An Effect that you can also `await`, unless it needs services. The first `await` runs it, and a later one gets the same
+ * result. Returning it from an async function runs it too. The result of `pipe` is an ordinary Effect, which `await` does
+ * not run.
+ *
+ * @category Checking
+ */
+export interface Awaitable<A, E = never, R = never> extends Effect.Effect<A, E, R> {
+  then<B = A, C = never>(
+    this: Effect.Effect<A, E>,
+    onSuccess?: ((value: A) => B | PromiseLike<B>) | null,
+    onFailure?: ((error: any) => C | PromiseLike<C>) | null,
+  ): Promise<B | C>
+}
+
+const withThen = <T extends object, A>(target: T, start: () => Promise<A>): T & PromiseLike<A> => {
+  let started: Promise<A> | undefined
+  // oxlint-disable-next-line unicorn/no-thenable -- `await` must call it
+  return Object.assign(target, { then: (...handlers: []) => (started ??= start()).then<any, any>(...handlers) })
+}
+
+const howToRun = (...steps: ReadonlyArray<string>): string =>
+  `use yield* in Effect.gen, and end with .pipe(${[...steps, "Effect.runPromise"].join(", ")})`
+
+const PROVIDE = "Effect.provide(…)"
+
+/** The types rule out a missing service, but tests often run without a type check. */
+const explained = (error: unknown): unknown =>
+  Context.isServiceNotFoundError(error)
+    ? invalid(`await cannot provide the service ${error.key}; ${howToRun(PROVIDE)}`)
+    : error
+
+/** Lets `await` run an Effect. */
+export const awaitable = <A, E, R>(effect: Effect.Effect<A, E, R>): Awaitable<A, E, R> =>
+  // The given Effect may be shared, as `Effect.void` is.
+  withThen(
+    Effect.suspend(() => effect),
+    () => Effect.runPromise(effect as Effect.Effect<A, E>).catch((error) => Promise.reject(explained(error))),
+  ) as Awaitable<A, E, R>
+
+/** Makes `await` fail for a new object that it cannot run. */
+export const rejectingAwait = <T extends object>(target: T, reason: string): T =>
+  withThen(target, () => Promise.reject(invalid(reason)))
+
+/** Makes `await` fail for the Effect of the function `name`, which needs a scope or services. */
+export const needing =
+  (name: string, needs: ReadonlyArray<"Scope" | "Transport" | "Store" | "Environment">) =>
+  <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> => {
+    const steps = new Set(needs.map((need) => need === "Scope" ? "Effect.scoped" : PROVIDE))
+    return rejectingAwait(
+      Effect.suspend(() => effect),
+      `await cannot run ${name}(…), since that Effect needs ${needs.join(", ")}; ${howToRun(...steps)}`,
+    )
+  }
