@@ -361,7 +361,7 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
   })
 
   it("runs a check, a simulation and the README's kit under tsx", async () => {
-    const project = await install(tarball, "effect@4.1.0", "fast-check@4.11.1", "tsx@4.23.18")
+    const project = await install(tarball, "effect@4.1.0", "fast-check@5.0.1", "tsx@4.23.18")
     const tsx = (name: string, code: string) => {
       writeFileSync(join(project, name), code)
       return execute(join(project, "node_modules/.bin/tsx"), [name], project)

@@ -113,7 +113,6 @@ const searchWorkloads = async <Plan extends ServicePlan>(
   const total = effort * (budget.fixed + budget.racing + budget.generated)
   let generated = 0
   const numRuns = Math.ceil(total / SHARE.generated)
-  // In fast-check 5, `sample` returns a promise.
   const plans = await fc.sample(fc.noBias(kit.generated(fc)), { ...withoutGlobals(fc), seed, numRuns })
   for (const plan of plans) {
     const combinations = combinationsFor(plan)

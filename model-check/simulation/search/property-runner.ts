@@ -1,5 +1,5 @@
 /**
- * Runs a fast-check property for our own searches, in the same way on fast-check 4 and 5.
+ * Runs a fast-check property for our own searches.
  *
  * @module
  */
@@ -20,7 +20,7 @@ export const runProperty = async <A>(
   test: (value: A) => Promise<"passed" | "failed" | "stop">,
 ): Promise<void> => {
   let thrown: { readonly error: unknown } | undefined
-  const property = fc.asyncProperty(arbitrary, async (value) => {
+  const property = fc.property(arbitrary, async (value) => {
     const outcome = await test(value).catch((error: unknown) => {
       thrown = { error }
       return "stop"
@@ -28,8 +28,7 @@ export const runProperty = async <A>(
     if (outcome === "stop") throw new fc.PreconditionFailure(true)
     return outcome === "passed"
   })
-  // The default reporter throws on a failure. It is an option in version 4, and a plugin in version 5.
-  const silent = { reporter: (): void => {}, noDefaultPlugins: true }
-  await fc.assert(property, { ...withoutGlobals(fc), ...silent, seed, numRuns: Number.MAX_SAFE_INTEGER })
+  // The default plugin is the reporter, which throws on a failure.
+  await fc.assert(property, { ...withoutGlobals(fc), noDefaultPlugins: true, seed, numRuns: Number.MAX_SAFE_INTEGER })
   if (thrown !== undefined) throw thrown.error
 }

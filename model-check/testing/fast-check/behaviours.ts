@@ -21,7 +21,7 @@ import type { CoverageGaps } from "../../oracle/traces/trace-coverage.ts"
 import { showAction, showArguments } from "../../report/text/value.ts"
 import { assertReachable, type MustReach } from "../must-reach.ts"
 import { type CoverageScope, WalkCoverage } from "../walk-coverage.ts"
-import { type Chunk, chunks, type Shrinks, shrinksOf } from "./shrinking.ts"
+import { type Chunk, chunks } from "./shrinking.ts"
 
 /**
  * A trace of a model, with the verdicts of the model's properties on it. It prints as a list of its steps.
@@ -185,13 +185,11 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     return false
   }
 
-  shrink(_: FuzzedBehaviour, context: unknown): Shrinks<FuzzedBehaviour> {
-    if (context === undefined) return shrinksOf<FuzzedBehaviour>([].values())
+  shrink(_: FuzzedBehaviour, context: unknown): IteratorObject<fc.Value<FuzzedBehaviour>> {
+    if (context === undefined) return [].values()
     const { path: { start, taken }, walker, ...next } = context as Origin
-    return shrinksOf(
-      chunks(taken.length, next).map((chunk) =>
-        this.#valueOf(walker, walker.follow({ start, taken: taken.toSpliced(chunk.at, chunk.size) }), chunk)
-      ),
+    return chunks(taken.length, next).map((chunk) =>
+      this.#valueOf(walker, walker.follow({ start, taken: taken.toSpliced(chunk.at, chunk.size) }), chunk)
     )
   }
 

@@ -17,7 +17,7 @@ import { assertReachable } from "../must-reach.ts"
 import type { CoverageScope } from "../walk-coverage.ts"
 import type { BehaviourOptions, CoveringArbitrary } from "./behaviours.ts"
 import { focusedScheduler } from "./focused-scheduler.ts"
-import { type Chunk, chunks, type Shrinks, shrinksOf } from "./shrinking.ts"
+import { type Chunk, chunks } from "./shrinking.ts"
 
 /** Builds the value of one run from its steps. The first step has no action. The states are valid only during the call. */
 export interface Projection<A> {
@@ -77,16 +77,14 @@ export class DirectRuns<A> extends fc.Arbitrary<A> implements CoveringArbitrary<
     return false
   }
 
-  shrink(_: A, context: unknown): Shrinks<A> {
-    if (context === undefined) return shrinksOf<A>([].values())
+  shrink(_: A, context: unknown): IteratorObject<fc.Value<A>> {
+    if (context === undefined) return [].values()
     const { path, start, ...next } = context as Origin
     const walker = this.#walker
-    return shrinksOf(
-      chunks(path.length, next).map((chunk) => {
-        const value = this.#projected(start, () => walker.follow(path.toSpliced(chunk.at, chunk.size)))
-        return new fc.Value(value, { start, path: walker.path, ...chunk } satisfies Origin)
-      }),
-    )
+    return chunks(path.length, next).map((chunk) => {
+      const value = this.#projected(start, () => walker.follow(path.toSpliced(chunk.at, chunk.size)))
+      return new fc.Value(value, { start, path: walker.path, ...chunk } satisfies Origin)
+    })
   }
 
   #runOf(seed: number): fc.Value<A> {

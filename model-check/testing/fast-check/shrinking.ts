@@ -3,7 +3,6 @@
  *
  * @module
  */
-import * as fc from "fast-check"
 
 /** Consecutive steps of a walk. */
 export interface Chunk {
@@ -19,10 +18,3 @@ export function* chunks(length: number, first: Chunk): Generator<Chunk> {
   }
   for (let tried = 0; tried < length; tried++) yield { at: (from + tried) % length, size: 1 }
 }
-
-/** What an arbitrary's `shrink` returns. */
-export type Shrinks<A> = ReturnType<fc.Arbitrary<A>["shrink"]>
-
-/** fast-check 4 wraps an iterator in its own `Stream`. Version 5 has no such class, and takes the iterator itself. */
-export const shrinksOf = <A>(values: IteratorObject<fc.Value<A>>): Shrinks<A> =>
-  Reflect.get(fc, "stream")?.(values) ?? values

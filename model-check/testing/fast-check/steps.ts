@@ -225,7 +225,7 @@ const scopeOf = (model: AnyModel, role: string, { inputs }: AnyProcess): Coverag
  * import { optimisticLock } from "touchstone/lock"
  *
  * const reference = optimisticLock({ updates: [1], maxAttempts: 1, network: unordered() })
- * const [steps] = await fc.sample(stepsOf(reference, "c1"), 1)
+ * const [steps] = await fc.sample(stepsOf(reference, "c1"), { numRuns: 1 })
  * steps[0].sends // => [{ to: "store", message: { _tag: "Read" } }]
  * ```
  *
