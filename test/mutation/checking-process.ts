@@ -102,5 +102,5 @@ const reply = async (request: CheckerRequest): Promise<CheckerResponse> => {
   return { _tag: "Checked", observed, differing: differing() }
 }
 
-process.on("message", async (request: CheckerRequest) => respond(await reply(request)))
+process.on("message", (request: CheckerRequest) => void reply(request).then(respond))
 respond({ _tag: "Alive" })

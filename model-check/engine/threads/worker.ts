@@ -45,7 +45,7 @@ const SLICE = 50
 /** This thread's part of the current or most recent search. */
 let searchThread: SearchThread | undefined
 
-port.on("message", async (request: Request) => {
+const handle = async (request: Request): Promise<void> => {
   if ("state" in request) {
     if (searchThread !== undefined) respond({ path: searchThread.path(request.state) })
     return
@@ -93,4 +93,6 @@ port.on("message", async (request: Request) => {
   } finally {
     searchThread.close()
   }
-})
+}
+
+port.on("message", (request: Request) => void handle(request))

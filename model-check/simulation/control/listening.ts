@@ -25,7 +25,7 @@ const pretendToListen = (server: Server, args: Array<any>): Server => {
   }
   // Node's own listener starts a real interval, which would keep the program in memory.
   const own = server.listeners("listening").find(({ name }) => name === "setupConnectionsTracking")
-  if (own !== undefined) server.off("listening", own as () => void)
+  if (own !== undefined) server.off("listening", own)
   Object.assign(server, { address: () => address, close: (callback: unknown) => emit("close", callback) })
   return emit("listening", args.at(-1))
 }

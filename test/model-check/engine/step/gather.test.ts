@@ -32,7 +32,7 @@ it("gathers different values of some fields into different numbers", async () =>
         for (let round = 0; round < 200; round++) {
           const words = new Int32Array(layout.stride + 2)
           const numbers = sizes.map((size, field) => {
-            const number = (random.next().value as number) % size
+            const number = random.next().value % size
             layout.set(words, 2, field, number)
             return number
           })

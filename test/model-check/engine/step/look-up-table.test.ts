@@ -19,7 +19,7 @@ describe("a look-up table", () => {
           const layout = new Layout(slots(variables), 0)
           const fields = new Set<number>()
           for (const field of range(0, layout.fieldCount - 1)) {
-            const isWanted = (random.next().value as number) % 2 === 0
+            const isWanted = random.next().value % 2 === 0
             if (isWanted && denseBits(layout, fields) + layout.bits(field) <= 12) fields.add(field)
           }
           const table = new LookUpTable(layout, fields, (size) => new Int32Array(size))
@@ -27,7 +27,7 @@ describe("a look-up table", () => {
           for (let round = 0; round < 20; round++) {
             const words = new Int32Array(layout.stride + 3)
             const numbers = sizes.map((size, field) => {
-              const number = (random.next().value as number) % size
+              const number = random.next().value % size
               layout.set(words, 3, field, number)
               return number
             })

@@ -236,7 +236,7 @@ const PAIRS: Array<[string, Serving, Client]> = [
         yield "a"
         await sleep(10)
       }
-      pipeline(source, outgoing.setHeader("content-length", 1)).then(() => "finished", failure).then(tell)
+      void pipeline(source, outgoing.setHeader("content-length", 1)).then(() => "finished", failure).then(tell)
     }),
     andTold(fetching()),
   ],
