@@ -92,7 +92,7 @@ export interface ModelCommands<S> {
  *   book: (hall: { free: number }) => ({ free: --hall.free }),
  *   cancel: (hall) => ({ free: ++hall.free }),
  * })
- * const run = fc.asyncProperty(fc.commands([fc.nat().map(command)]), (commands) =>
+ * const run = fc.property(fc.commands([fc.nat().map(command)]), (commands) =>
  *   fc.asyncModelRun(() => ({ model: begin(), real: { free: 2 } }), commands))
  * await fc.assert(run) // => undefined
  * ```

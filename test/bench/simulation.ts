@@ -68,7 +68,7 @@ const LIMIT = 10_000
 const SEEDS = Array.from({ length: 11 }, (_, index) => index + 1)
 
 const withScheduler = async (race: Race, seed: number, numRuns = LIMIT): Promise<number> => {
-  const property = fc.asyncProperty(fc.scheduler(), async (scheduler) => {
+  const property = fc.property(fc.scheduler(), async (scheduler) => {
     const point = (): Promise<unknown> => scheduler.schedule(Promise.resolve())
     const processes: Array<Promise<unknown>> = []
     const check = race({

@@ -88,7 +88,7 @@ export const loadStarter = async (protocol: string, seed: number, maxRuns = Infi
   }
   const modules: { [name: string]: object } = {
     "./port.ts": current,
-    "fast-check": { ...fc, assert: sample, asyncProperty: (...property: Property) => property },
+    "fast-check": { ...fc, assert: sample, property: (...property: Property) => property },
     "touchstone/fast-check": { stepsOf },
     vitest: { expect, test },
   }

@@ -119,7 +119,7 @@ describe("arbitrary command-line arguments", () => {
     process.chdir(join(root, "a", "b"))
     onTestFinished(() => process.chdir(before))
     await fc.assert(
-      fc.asyncProperty(words, async (args) => {
+      fc.property(words, async (args) => {
         // Limit the search, since only argument handling is under test.
         const { exit, status, text } = await run([...args, "--max-states", "200"].filter((word) => word !== "--"))
         expect(text).not.toMatch(stack)

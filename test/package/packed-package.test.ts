@@ -402,7 +402,7 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
       const book = action((s) => ({ free: Math.max(0, s.free - 1) }))
       const seats = model({ name: "seats", initial: { free: 2 }, actions: { book } })
       const sequences = commands(seats, { book: (hall) => ({ free: --hall.free }) })
-      const conforms = fc.asyncProperty(sequences, (sequence) =>
+      const conforms = fc.property(sequences, (sequence) =>
         fc.asyncModelRun(() => ({ model: {}, real: { ...sequence.initial } }), sequence))
       const failure = await fc.assert(conforms, { seed: 1 }).catch(({ message }) => message)
       assert.deepEqual(failure.match(/book/g), ["book", "book", "book"])`

@@ -14,7 +14,7 @@ it("continues until the last case is reached, also with an asynchronous property
   const late = models(1) + 30
   let runs = 0
   const counts = () => ({ early: runs, late: runs >= late })
-  await fc.assert(fc.asyncProperty(fc.nat(), async () => void runs++), reaching(1, { early: 1, late: 1 }, counts))
+  await fc.assert(fc.property(fc.nat(), async () => void runs++), reaching(1, { early: 1, late: 1 }, counts))
   expect(runs).toBe(late)
 })
 

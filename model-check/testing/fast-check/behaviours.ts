@@ -254,7 +254,7 @@ export const validateArguments = (caller: string, model: unknown, options: Behav
  *   actions: { up: action((s) => ({ n: s.n + 1 })), down: action((s) => ({ n: s.n - 1 })) },
  *   properties: { low: always((s) => s.n < 2) },
  * })
- * const isCorrect = fc.asyncProperty(behaviours(counter), async ({ steps, violation }) => {
+ * const isCorrect = fc.property(behaviours(counter), async ({ steps, violation }) => {
  *   if (violation !== undefined) throw new Error(steps.slice(1).map(({ action }) => action).join(", "))
  * })
  * await fc.assert(isCorrect).catch(({ cause }) => cause.message) // => "up, up"

@@ -51,7 +51,7 @@ export interface CommandSequence<V extends Variables, S> extends Iterable<fc.Asy
  *   book: (hall: { free: number }) => ({ free: --hall.free }),
  *   cancel: (hall) => ({ free: ++hall.free }),
  * })
- * const conforms = fc.asyncProperty(sequences, (sequence) =>
+ * const conforms = fc.property(sequences, (sequence) =>
  *   fc.asyncModelRun(() => ({ model: {}, real: { free: 2 } }), sequence))
  * await fc.assert(conforms) // => undefined
  * ```

@@ -106,7 +106,7 @@ const historyOf = async ({ use }: SemaphoreUnderTest, clients: ReadonlyArray<Rea
 describe.each(semaphores)("$name", ({ make }) => {
   it("never exceeds its permits, and leaks none when a client times out", async () => {
     await fc.assert(
-      fc.asyncProperty(clients, async (clients) => {
+      fc.property(clients, async (clients) => {
         const semaphore = make()
         const history = await historyOf(semaphore, clients)
         expect(history).toBeLinearizable(countingSemaphore(PERMITS), { allowEmpty: true })

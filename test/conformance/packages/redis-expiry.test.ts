@@ -157,7 +157,7 @@ it.each(libraries)("keys expire as in a model of Redis, with $name", async (libr
   const clients = [await library.connect(server), await library.connect(server)]
   for (const client of clients) used.defer(() => client.disconnect())
   let expiries = 0
-  const property = fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 25 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 10, maxLength: 25 }), async (steps) => {
     const model = new Model()
     const [actual, expected]: Array<Array<unknown>> = [[], []]
     let end = 0

@@ -118,7 +118,7 @@ export const checkRandomPairs = (
     .chain((theme) => fc.tuple(fc.constantFrom(...theme), fc.constantFrom(...theme)))
   const ways = fc.constantFrom("simple", "extended", "world.postgres")
   const seen = { overlaps: 0 }
-  const property = fc.asyncProperty(pairs, fc.boolean(), ways, async (pair, isSerializable, way) => {
+  const property = fc.property(pairs, fc.boolean(), ways, async (pair, isSerializable, way) => {
     if (await check(pair, isSerializable, way) > 2) seen.overlaps++
   })
   return fc.assert(property, reaching(20, { overlaps: 1 }, () => seen))

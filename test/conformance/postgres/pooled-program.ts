@@ -214,7 +214,7 @@ export const checkRandomPrograms = (
   check: (program: PooledProgram) => Promise<ReadonlyArray<string>>,
 ): Promise<void> => {
   const seen: { [name: string]: number } = {}
-  const property = fc.asyncProperty(programs, async (program) => {
+  const property = fc.property(programs, async (program) => {
     for (const name of await check(program)) seen[name] = (seen[name] ?? 0) + 1
   })
   return fc.assert(property, reaching(runs, sameCount(cases, 1), () => seen))

@@ -341,7 +341,7 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
         0
       ]
     const verdicts: Array<readonly [mutant: string, verdict: string]> = []
-    const triesNext = fc.asyncProperty(fc.constant(undefined), async () => {
+    const triesNext = fc.property(fc.constant(undefined), async () => {
       const next = untried.pop()
       if (next === undefined) return
       const { mutant: { file, name, text }, proof } = next

@@ -78,7 +78,7 @@ const KINDS: ReadonlyArray<readonly [string, (pick: Chooser) => string | Promise
 describe("a proved claim holds in the explicit checker at sizes 1 to 5, with the faults of its scope", () => {
   it.each(KINDS)("%s", async (name, generate, witness) => {
     let witnesses = 0
-    const isSound = fc.asyncProperty(fc.noShrink(choices), async (pick) => {
+    const isSound = fc.property(fc.noShrink(choices), async (pick) => {
       const text = await generate(pick)
       const proof = (await proofsOf(text))[0]
       const result = await resultOf(proof, { maxStates: 1 })

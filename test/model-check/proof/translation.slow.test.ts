@@ -193,7 +193,7 @@ describe("the translation of random code", () => {
 
   it("agrees with plain evaluation, in the steps of handlers and in the values of claims", async () => {
     const values: Array<boolean> = []
-    const agrees = fc.asyncProperty(batches(code), async (cases) => {
+    const agrees = fc.property(batches(code), async (cases) => {
       const proofs = await proofsOf(
         cases.map(({ claim, handler }, index) => nodeProof(`r${index}`, handler, claim)).join(""),
       )
@@ -210,7 +210,7 @@ describe("the translation of random code", () => {
 
   it("with a focus allows every step of plain evaluation", async () => {
     let steps = 0
-    const allows = fc.asyncProperty(batches(focusedCode), async (cases) => {
+    const allows = fc.property(batches(focusedCode), async (cases) => {
       const proofs = await proofsOf(
         cases.map(({ handler, options }, index) => nodeProof(`r${index}`, handler, "s.b", options)).join(""),
       )

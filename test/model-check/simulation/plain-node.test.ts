@@ -70,7 +70,7 @@ it("runs a single process without faults exactly as plain Node does", async () =
   const used = sameCount(sequential, 0)
   const bodies = fc.array(statements(sequential), { minLength: 3, maxLength: 8 })
   await fc.assert(
-    fc.asyncProperty(bodies, fc.boolean(), async (body, ordered) => {
+    fc.property(bodies, fc.boolean(), async (body, ordered) => {
       const { outcomes, report } = await simulated([body], ordered, { maxDeviations: 1 })
       expect(report).not.toMatch(/^violated/)
       expect([...outcomes]).toEqual([await inPlainNode([body], () => 0)])
@@ -86,7 +86,7 @@ slow("explores every outcome that plain Node has with random latencies, or names
   const latencies = endless(fc.noBias(fc.nat(5)))
   const reached = { races: 0, excluded: 0 }
   await fc.assert(
-    fc.asyncProperty(programs, fc.boolean(), latencies, async (program, ordered, stream) => {
+    fc.property(programs, fc.boolean(), latencies, async (program, ordered, stream) => {
       const sample = async (delaysEvents: boolean): Promise<Set<string>> =>
         new Set(
           await Array.fromAsync({ length: 15 }, () => inPlainNode(program, () => stream.next().value, delaysEvents)),

@@ -44,7 +44,7 @@ const { begin, command } = commandsOf(queue, {
 })
 const checked = (capacity: number) =>
   runDetails(
-    fc.asyncProperty(
+    fc.property(
       fc.commands([fc.nat().map(command)], { size: "+1" }),
       (commands) => fc.asyncModelRun(() => ({ model: begin(), real: new BoundedQueue(capacity) }), commands),
     ),
@@ -75,7 +75,7 @@ describe("commands from a model", () => {
       model({ name: "turns", initial: { n: 0 }, actions }),
       { turn0: count, turn1: count, turn2: count },
     )
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.commands([fc.nat().map(command)]),
       (commands) => fc.asyncModelRun(() => ({ model: begin(), real: { n: 0 } }), commands),
     )

@@ -122,7 +122,7 @@ describe("commands", () => {
       book: (hall: { free: number }) => ({ free: hall.free = Math.max(least, hall.free - 1) }),
       cancel: async (hall) => ({ free: ++hall.free }),
     })
-    const conforms = fc.asyncProperty(
+    const conforms = fc.property(
       sequences,
       (sequence) => fc.asyncModelRun(() => ({ model: {}, real: { ...sequence.initial } }), sequence),
     )

@@ -85,7 +85,7 @@ describe("a model as a sequential specification", () => {
     /** Checks that the history of two clients is linearizable under random schedules. */
     const tried = (isAtomic: boolean) =>
       runDetails(
-        fc.asyncProperty(
+        fc.property(
           fc.scheduler(),
           fc.array(fc.constantFrom("a", "b"), { maxLength: 4 }),
           async (scheduler, wanted) => {

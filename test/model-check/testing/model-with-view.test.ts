@@ -34,7 +34,7 @@ describe.each([
     actions
 
   it("in commands", async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       commands(stopAndWait, acting),
       (sequence) => fc.asyncModelRun(() => ({ model: {}, real: { ...initial } }), sequence),
     )

@@ -76,7 +76,7 @@ describe.each(Object.entries<RunnableSystem>(services))("a client of %s", (_, ru
 
   it("gives each caller its own result, despite restarts, interruptions and other callers", async () => {
     const seen = { answered: 0, interrupted: 0, crashedWhileWaiting: 0 }
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(life, { minLength: 4, maxLength: 8 }),
       (lives) =>
         inMemory(Effect.fn(function*(storeOf) {

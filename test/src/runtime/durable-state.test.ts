@@ -112,7 +112,7 @@ slow("reads back the state and the messages that were written, for random Schema
     fc.tuple(fc.constant(fields), fc.array(values, { minLength: 3, maxLength: 3 }))
   )
   await fc.assert(
-    fc.asyncProperty(runs, async ([fields, states]) => {
+    fc.property(runs, async ([fields, states]) => {
       const kept = new Map<string, string>()
       // Unlike toStrictEqual, this compares prototypes.
       deepStrictEqual(await readBack(fields, states, kept), states)

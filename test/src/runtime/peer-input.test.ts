@@ -145,7 +145,7 @@ describe.each(networks)("on a network with loss $loss, a node keeps running", (n
     })
     const seen = new Set<boolean>()
     await fc.assert(
-      fc.asyncProperty(texts, fc.array(name, { maxLength: 4 }), async (texts, names) => {
+      fc.property(texts, fc.array(name, { maxLength: 4 }), async (texts, names) => {
         const { begun, rejected } = await runWithInput(network, texts, names)
         expect(begun).not.toContain("NodeStopped")
         for (const one of rejected) seen.add(one)

@@ -89,7 +89,7 @@ it("runs a retention job only under world.runFor, and undoes it only under reset
     isTimed: fc.boolean(),
   }))
   await fc.assert(
-    fc.asyncProperty(tests, async ({ age, check, isTimed, job, period, reset }) => {
+    fc.property(tests, async ({ age, check, isTimed, job, period, reset }) => {
       let runs = 0
       const [outcome, isIntact] = await run(async (world) => {
         for (const url of [real.postgresUrl, real.redisUrl]) world.server(url, { reset })

@@ -22,7 +22,7 @@ const parsed = async (words: ReadonlyArray<string>): Promise<unknown> => {
 
 it("equals the parser's result for arguments without flags", async () => {
   const word = fc.oneof(fc.string(), fc.constantFrom("", "help", "check", "true", "@file", "a=b", "./a b.ts"))
-  await fc.assert(fc.asyncProperty(fc.array(word.filter((text) => !text.startsWith("-"))), async (words) => {
+  await fc.assert(fc.property(fc.array(word.filter((text) => !text.startsWith("-"))), async (words) => {
     expect(plainCheck(words)).toEqual(await parsed(words))
   }))
 })

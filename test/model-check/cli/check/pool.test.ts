@@ -139,7 +139,7 @@ const withoutRepeats = (lines: ReadonlyArray<string>) => lines.filter((line, at)
 it("prints the same output as a single worker under any interleaving", async () => {
   let [concurrent, repeated] = [0, 0]
   await fc.assert(
-    fc.asyncProperty(scenario, async (given) => {
+    fc.property(scenario, async (given) => {
       const [one, several] = [await simulate({ ...given, workers: ALONE }), await simulate(given)]
       expect([withoutRepeats(several.lines), several.status, several.left]).toEqual([one.lines, one.status, 0])
       expect([one.concurrent, one.repeated]).toEqual([1, 0])
@@ -153,7 +153,7 @@ it("prints the same output as a single worker under any interleaving", async () 
 
 it("ends after an interrupt at any moment, with its results in order", async () => {
   await fc.assert(
-    fc.asyncProperty(scenario, fc.nat(80), async (given, interrupt) => {
+    fc.property(scenario, fc.nat(80), async (given, interrupt) => {
       const { left, lines } = await simulate({ ...given, interrupt })
       const positions = lines.flatMap((line) => /^(\d+): /.exec(line)?.[1] ?? []).map(Number)
       expect(positions).toEqual([...new Set(positions)].toSorted((one, other) => one - other))

@@ -125,7 +125,7 @@ it("gives the twin's result for a randomly changed graph, or rejects it", async 
     requiredKeys: ["node", "to"],
   })
   await fc.assert(
-    fc.asyncProperty(graphDescription, change, fc.integer({ min: 2, max: 6 }), async (graph, change, depth) => {
+    fc.property(graphDescription, change, fc.integer({ min: 2, max: 6 }), async (graph, change, depth) => {
       const { node, to, ...targets } = change
       const edges = graph.edges.with(node % graph.edges.length, to)
       const after = load({ kind: "graphs", described: { ...graph, ...targets, edges } })

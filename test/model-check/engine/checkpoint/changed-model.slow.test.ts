@@ -110,7 +110,7 @@ it.each([
 ])("a resumed search of a changed model equals a fresh one, or is rejected: %s", async (_, run, make, runs) => {
   const seen = { accepted: 0, rejected: 0 }
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       tables,
       changes,
       fc.integer({ min: 1, max: 12 }),

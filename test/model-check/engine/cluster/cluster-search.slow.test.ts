@@ -61,7 +61,7 @@ it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
   async ({ described, kind, runs }) => {
     const count = fc.constantFrom(2, 3, 3, 4, 1)
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         described,
         options,
         count,

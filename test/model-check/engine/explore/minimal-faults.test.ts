@@ -118,7 +118,7 @@ describe("in random models", () => {
     let traces = 0
     const random = fc.oneof(soundDescription.map(randomModel), systemDescription.map(randomSystem))
     await fc.assert(
-      fc.asyncProperty(random as fc.Arbitrary<AnyModel>, async (model) => {
+      fc.property(random as fc.Arbitrary<AnyModel>, async (model) => {
         const { properties } = await Effect.runPromise(check(model, { keepGoing: true, maxStates: 300 }))
         for (const { name, parameters, trace } of properties) {
           if (trace === undefined) continue
@@ -160,7 +160,7 @@ describe("in random models", () => {
       }
       return undefined
     }
-    await fc.assert(fc.asyncProperty(fc.array(roads, { minLength: 1, maxLength: 4 }), async (roads) => {
+    await fc.assert(fc.property(fc.array(roads, { minLength: 1, maxLength: 4 }), async (roads) => {
       const actions = Object.fromEntries(roads.map(({ fault: how, to }, index) => {
         const go = action((s) => to[s.at] !== null && { at: to[s.at] as number })
         return [`road ${index}`, how === undefined ? go : fault(go, how)]

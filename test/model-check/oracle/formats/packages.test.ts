@@ -39,7 +39,7 @@ const always = (property: fc.Property<any>) => fc.assert(property, { numRuns: 10
 
 describe("async-mutex", () => {
   it("has a linearizable mutex", () =>
-    always(fc.asyncProperty(clients, async (all) => {
+    always(fc.property(clients, async (all) => {
       const lock = new Mutex()
       const system = recorded(mutex(), {
         Lock: async () => {
@@ -75,7 +75,7 @@ describe("async-mutex", () => {
   })
 
   slow("has a linearizable semaphore", () =>
-    always(fc.asyncProperty(clients, async (all) => {
+    always(fc.property(clients, async (all) => {
       const two = new Semaphore(2)
       const system = recorded(countingSemaphore(2), {
         Acquire: async ({ permits }) => {
@@ -121,7 +121,7 @@ describe("p-limit", () => {
   }
 
   it("never exceeds its concurrency limit", () =>
-    always(fc.asyncProperty(clients, async (all) => {
+    always(fc.property(clients, async (all) => {
       expect(await judged(2, all)).toBe("consistent")
     })))
 

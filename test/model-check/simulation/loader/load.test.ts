@@ -82,7 +82,7 @@ describe("world.load", () => {
     const request = fc.tuple(fc.constantFrom("import", "export * from"), fc.nat(3))
     const graphs = fc.array(fc.array(request, { maxLength: 3 }), { minLength: 4, maxLength: 4 })
     await fc.assert(
-      fc.asyncProperty(graphs, async (graph) => {
+      fc.property(graphs, async (graph) => {
         const url = project({
           "a.js": `import * as all from "./0.js"; import log from "./log.js"
             export const result = [log, Object.values(all).map((f) => f()).sort()]`,

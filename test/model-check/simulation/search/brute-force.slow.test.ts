@@ -24,7 +24,7 @@ it.each([
 ])("finds the outcomes of a brute-force enumeration (shared memory: $shares)", async ({ count, shares }) => {
   const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
   await fc.assert(
-    fc.asyncProperty(programs(shares), async (program) => {
+    fc.property(programs(shares), async (program) => {
       const { faults } = program
       const runs = []
       for (const isolated of shares ? [false] : [false, true]) {

@@ -103,7 +103,7 @@ const program = fc.array(blocks, { minLength: 2, maxLength: 3 }).filter((process
 it("finds every outcome of processes that share a pool of any size", async () => {
   const seen = { one: 0, exhausted: 0, ample: 0 }
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
+    fc.property(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
       const reduced = await search(size, processes, true)
       fc.pre(reduced.verdict === "holds")
       const full = await search(size, processes, false)
@@ -119,7 +119,7 @@ it("finds every outcome of processes that send statements concurrently", async (
   const seen = { reads: 0, conflict: 0 }
   const options = { isConcurrent: true }
   await fc.assert(
-    fc.asyncProperty(program, async (processes) => {
+    fc.property(program, async (processes) => {
       const reduced = await search(6, processes, true, options)
       fc.pre(reduced.verdict === "holds")
       const full = await search(6, processes, false, options)
@@ -137,7 +137,7 @@ it("finds every outcome of concurrent statements that exhaust the pool", async (
   const seen = { one: 0, several: 0 }
   const options = { isConcurrent: true }
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
+    fc.property(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
       fc.pre(processes.flat().some(({ length }) => length > 1))
       const reduced = await search(size, processes, true, options)
       fc.pre(reduced.verdict === "holds")
