@@ -8,6 +8,7 @@
 import { setTimeout as pause } from "node:timers/promises"
 import { inspect } from "node:util"
 import { draw } from "../engine/walk/random.ts"
+import { registerTransformHook } from "../project/transform-hook.ts"
 import type { Client, ClientMessage, ClientSettings, FaultHappened } from "./client.ts"
 import { Gates } from "./gates.ts"
 import { HistoryFile } from "./history-file.ts"
@@ -122,6 +123,7 @@ process.on("uncaughtException", (error) => {
 // Exit with the parent process, to avoid becoming an orphan.
 process.on("disconnect", () => process.exit())
 
+registerTransformHook()
 try {
   const { default: take } = await import(settings.file) as { readonly default?: unknown }
   if (typeof take === "function") {

@@ -4,9 +4,11 @@
  * @module
  */
 import { sha256 } from "@noble/hashes/sha2.js"
+import type * as Amaro from "amaro"
 import { readFileSync, renameSync, writeFileSync } from "node:fs"
 import module from "node:module"
 import { join } from "node:path"
+import { pathToFileURL } from "node:url"
 
 /** Adds the location to a syntax error from Node, taken from the line number and caret at the top of its stack. */
 const syntaxError = (path: string, error: unknown): unknown => {
@@ -43,7 +45,27 @@ const stripped = (text: string): string => {
   }
 }
 
-/** Compiles TypeScript to JavaScript. Types are replaced by whitespace, which preserves source positions. */
+/** Whether Node has rejected syntax that needs code generation, such as an `enum` or a parameter property. */
+export const needsTransform = (error: unknown): boolean =>
+  Error.isError(error) && "code" in error && error.code === "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX"
+
+/** Generates code, with an inline source map. Node has this compiler too, but offers only its mode that strips types. */
+const transformed = (path: string, text: string): string => {
+  const { transformSync }: typeof Amaro = module.createRequire(import.meta.url)("amaro")
+  try {
+    const filename = pathToFileURL(path).href
+    const { code, map = "" } = transformSync(text, { mode: "transform", sourceMap: true, filename })
+    return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`
+  } catch (error) {
+    const { message, startColumn, startLine } = error as { message: string; startColumn?: number; startLine?: number }
+    throw startColumn === undefined ? error : new SyntaxError(`${path}:${startLine}:${startColumn + 1}: ${message}`)
+  }
+}
+
+/**
+ * Compiles TypeScript to JavaScript. Types are replaced by whitespace, which preserves source positions. If that is
+ * impossible, the result has an inline source map.
+ */
 export const compiled = (path: string, text: string): string => {
   // Suppress Node's experimental-feature warning, which is irrelevant to users.
   const { emitWarning } = process
@@ -51,20 +73,8 @@ export const compiled = (path: string, text: string): string => {
   try {
     return stripped(text)
   } catch (error) {
-    if (!(error instanceof Error && "code" in error && error.code === "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX")) {
-      throw syntaxError(path, error)
-    }
-    // Syntax such as `enum` needs code generation, which Node no longer supports from version 26.
-    try {
-      return module.stripTypeScriptTypes(text, { mode: "transform", sourceMap: true, sourceUrl: path })
-    } catch (cause) {
-      if (!(cause instanceof Error && "code" in cause && cause.code === "ERR_INVALID_ARG_VALUE")) {
-        throw syntaxError(path, cause)
-      }
-      error.message += `; Node ${process.versions.node} only strips types: replace enums and similar syntax ` +
-        "with plain JavaScript, or use Node 24"
-      throw syntaxError(path, error)
-    }
+    if (needsTransform(error)) return transformed(path, text)
+    throw syntaxError(path, error)
   } finally {
     process.emitWarning = emitWarning
   }

@@ -5,6 +5,7 @@
  */
 import { parentPort, workerData } from "node:worker_threads"
 import type { Serial } from "../../src/system/proof/serial.ts"
+import { registerTransformHook } from "../project/transform-hook.ts"
 import type { ProveOptions } from "./options.ts"
 import type { ProofResult } from "./result.ts"
 import type { Solver } from "./solving/solver.ts"
@@ -51,6 +52,7 @@ const reasonOf = (error: unknown): string => {
     "is a bug in Touchstone, please report it"
 }
 
+if (loader === undefined) registerTransformHook()
 try {
   const { loadModule }: { readonly loadModule: (url: URL) => Promise<object> } = loader === undefined
     ? { loadModule: (url: URL) => import(url.href) }

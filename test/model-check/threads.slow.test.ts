@@ -4,6 +4,7 @@ import { check, type ThreadOptions } from "../../model-check/check/check.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
 import { InvalidDefinition } from "../../src/index.ts"
 import { long } from "../support/slow.ts"
+import { project } from "./simulation/project.ts"
 
 const module = new URL("fixtures/announced-model.ts", import.meta.url)
 
@@ -11,10 +12,10 @@ const module = new URL("fixtures/announced-model.ts", import.meta.url)
  * Checks TwoPhase with 8 resource managers, waiting for the second thread to load so that it joins even on a busy
  * machine.
  */
-const checkInParallel = (rms: number | undefined) => {
+const checkInParallel = (rms: number | undefined, from = module) => {
   const loaded = new Int32Array(new SharedArrayBuffer(4))
   return Effect.runPromise(check(TwoPhase({ rms: 8 }), {
-    threads: { count: 2, module, given: { rms, loaded } },
+    threads: { count: 2, module: from, given: { rms, loaded } },
     slice: 10,
     onProgress: ({ distinct }) => {
       if (distinct > 450_000) Atomics.wait(loaded, 0, 0, 60_000)
@@ -22,8 +23,8 @@ const checkInParallel = (rms: number | undefined) => {
   }))
 }
 
-it("searches a large state space with several threads", async () => {
-  const report = await checkInParallel(8)
+it("searches a large state space with several threads, which can load an enum", async () => {
+  const report = await checkInParallel(8, project({ "model.ts": `enum Size { One }\nexport * from "${module}"` }))
   expect(report).toMatchObject({ verdict: "holds", distinct: 1_745_408, generated: 18_507_778, depth: 26, queue: 0 })
   expect(report.remarks).toBeUndefined()
   expect(report.peakMemoryBytes).toBeGreaterThanOrEqual(report.memoryBytes)

@@ -1,11 +1,10 @@
 /**
  * The module loader for users' files.
  *
- * Node decides the module format from the `"type"` of the nearest package.json, and its TypeScript support varies by
- * version. This loader decides from the source on every version: a file with `import`, `export` or top-level `await` is
- * an ES module. Circular imports and top-level `await` therefore have ES module semantics. Imports resolve as in a
- * TypeScript project: without an extension, with a `.js` extension for a `.ts` file, or through the `paths` of
- * tsconfig.json or the `imports` of package.json.
+ * Node decides the module format from the `"type"` of the nearest package.json. This loader decides from the source: a
+ * file with `import`, `export` or top-level `await` is an ES module. Circular imports and top-level `await` therefore
+ * have ES module semantics. Imports resolve as in a TypeScript project: without an extension, with a `.js` extension
+ * for a `.ts` file, or through the `paths` of tsconfig.json or the `imports` of package.json.
  *
  * @module
  */
@@ -19,7 +18,7 @@ import {
 } from "node:module"
 import { extname } from "node:path"
 import { fileURLToPath } from "node:url"
-import { compileFunction } from "node:vm"
+import { isModule } from "../../project/module-format.ts"
 import { compiled, hashOf } from "../../project/type-stripping.ts"
 import { resolveAsTypeScript } from "../../project/typescript-imports.ts"
 import { isOurs } from "./known-modules.ts"
@@ -42,16 +41,6 @@ const asModule = (path: string): string => {
       `export { name${index} as ${JSON.stringify(name)} }`,
     ]),
   ].join("\n")
-}
-
-/** Whether a source is an ES module, detected by its failure to compile as a CommonJS function body. */
-const isModule = (source: string): boolean => {
-  try {
-    compileFunction(source, ["exports", "require", "module", "__filename", "__dirname"])
-    return false
-  } catch {
-    return true
-  }
 }
 
 const located: ResolveHookSync = (specifier, context, next) => {

@@ -7,8 +7,9 @@
 import { type LoadHookSync, registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module"
 import { extname } from "node:path"
 import { fileURLToPath } from "node:url"
+import { inlineSourceMap, withoutSourceMap } from "../../project/inline-source-map.ts"
 import { replaceLibrary } from "./library.ts"
-import { SYMBOLIC } from "./refusal.ts"
+import { sourceLines, SYMBOLIC } from "./refusal.ts"
 import { rewrite } from "./rewriter.ts"
 
 /** The library runs from its sources or from `dist`. */
@@ -51,6 +52,15 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   return { ...resolved, url: `${MACHINES.includes(url) && parentURL !== STAND_IN ? STAND_IN : url}${SYMBOLIC}` }
 }
 
+/** The line of the source for each line of generated code, by its first token. Empty if the code has no source map. */
+const linesInSource = (code: string): ReadonlyArray<number> => {
+  const map = inlineSourceMap(code)
+  return map === undefined ? [] : code.split("\n").map((text, line) => {
+    const entry = map.findEntry(line, text.length - text.trimStart().length)
+    return 1 + ("originalLine" in entry ? entry.originalLine : line)
+  })
+}
+
 const load: LoadHookSync = (url, context, next) => {
   if (!url.endsWith(SYMBOLIC)) return next(url, context)
   const loaded = next(withoutQuery(url), context)
@@ -58,7 +68,9 @@ const load: LoadHookSync = (url, context, next) => {
   if (loaded.format?.startsWith("module") !== true) return loaded
   const text = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source)
   const source = loaded.format === "module" ? text : stripTypeScriptTypes(text)
-  const rewritten = rewrite(source, withoutQuery(url), own("model-check/proof/symbolic/runtime"))
+  // The source map of a JavaScript file describes another file.
+  if (withoutQuery(url).endsWith("ts")) sourceLines.set(withoutQuery(url), linesInSource(source))
+  const rewritten = rewrite(withoutSourceMap(source), withoutQuery(url), own("model-check/proof/symbolic/runtime"))
   modules.set(withoutQuery(url), { literals: rewritten.literals, imports: [] })
   return { format: "module", source: rewritten.source, shortCircuit: true }
 }

@@ -17,8 +17,13 @@ export interface Place {
 /** Rewritten modules of the library itself: a user is better served by the line that calls them. */
 const LIBRARY = ["../../../src/system/", "./"].map((folder) => new URL(folder, import.meta.url).href)
 
+/** For each module whose compiler has moved its lines, as it does if there is an `enum`, their numbers in the source. */
+export const sourceLines = new Map<string, ReadonlyArray<number>>()
+
 const placeAt = (url: string, line: string): Place | undefined =>
-  LIBRARY.some((folder) => url.startsWith(folder)) ? undefined : { file: fileURLToPath(url), line: Number(line) }
+  LIBRARY.some((folder) => url.startsWith(folder))
+    ? undefined
+    : { file: fileURLToPath(url), line: sourceLines.get(url)?.[Number(line) - 1] ?? Number(line) }
 
 const FRAME = /(file:\/\/[^\s?]+)\?symbolic:(\d+):\d+/g
 

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import module, { type SourceMap } from "node:module"
+import type { SourceMap } from "node:module"
 import { pathToFileURL } from "node:url"
 import { runInThisContext } from "node:vm"
+import { inlineSourceMap } from "../../project/inline-source-map.ts"
 
 /** Keeps a test runner that has imported the same file from applying its own source map. */
 const QUERY = "?loaded"
 const POSITION = /(file:\/\/\S+\?loaded):(\d+):(\d+)/g
-const INLINE_MAP = /\n\/\/# sourceMappingURL=data:application\/json[^,]*;base64,(.*)\s*$/
 
 const maps = new Map<string, SourceMap>()
 let isInstalled = false
@@ -42,9 +42,9 @@ const install = (): void => {
  */
 export const registerScript = (path: string, output: string): string => {
   const name = pathToFileURL(path).href + QUERY
-  const [, encoded] = INLINE_MAP.exec(output) ?? []
-  if (encoded === undefined) maps.delete(name)
-  else maps.set(name, new module.SourceMap(JSON.parse(Buffer.from(encoded, "base64").toString())))
+  const map = inlineSourceMap(output)
+  if (map === undefined) maps.delete(name)
+  else maps.set(name, map)
   if (maps.size > 0 && !isInstalled) install()
   return name
 }
