@@ -313,7 +313,7 @@ slow("Mermaid parses the diagram", async () => {
 
 slow("Mermaid rejects an invalid diagram", async () => {
   const parse = await mermaidParser()
-  await expect(parse("sequenceDiagram\n  p0->>: nobody")).rejects.toThrow(/Parse error/)
+  await expect(parse("sequenceDiagram\n  p0->>: nobody")).rejects.toThrow("Expected a participant id")
 })
 
 describe("the text of a system's trace", () => {
