@@ -18,8 +18,10 @@ import { monitorEventLoopDelay } from "node:perf_hooks"
 import { setTimeout as sleep } from "node:timers/promises"
 import tls from "node:tls"
 import { promisify } from "node:util"
+import { setFlagsFromString } from "node:v8"
+import { runInNewContext } from "node:vm"
 import { Worker } from "node:worker_threads"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { type Scenario, simulate, type SimulationResult } from "../../../../model-check/simulation/index.ts"
 import { bodyOf, listening, type Loopback } from "../loopback.ts"
 
@@ -301,4 +303,21 @@ describe("other real I/O", () => {
 
 it("lets a process monitor the event loop, as the worker of a queue may", async () => {
   expect((await simulate(alone(() => void monitorEventLoopDelay()))).verdict).toBe("holds")
+})
+
+it("closes a file handle that a process has left open, without Node's uncaught error", async () => {
+  let descriptor = -1
+  await simulate(alone(async () => descriptor = (await fs.promises.open(import.meta.filename)).fd))
+  const { ino } = fs.fstatSync(descriptor)
+  setFlagsFromString("--expose-gc")
+  const errors: Array<unknown> = []
+  process.setUncaughtExceptionCaptureCallback((error) => errors.push(error))
+  onTestFinished(() => process.setUncaughtExceptionCaptureCallback(null))
+  await vi.waitFor(() => {
+    runInNewContext("gc()")
+    // Another file may get its number.
+    expect(() => fs.fstatSync(descriptor).ino === ino || expect.unreachable()).toThrow()
+  }, 20_000)
+  await sleep(10)
+  expect(errors).toEqual([])
 })
