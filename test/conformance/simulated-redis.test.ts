@@ -65,3 +65,14 @@ it("lets a sweeper behind world.remote find a fresh session fresh", async () => 
   })
   expect(await client.zCard("sessions")).toBe(1)
 })
+
+it("lets the client of a marked database, but no wrapper of it, write at a later date", async () => {
+  const visiting = (store: { set: (key: string, date: number) => Promise<unknown> }): Scenario => (world) => {
+    const redis = world.remote("redis", store)
+    const visit = (): Promise<unknown> => redis.set("visit", Date.now())
+    world.process("ann", () => visit().then(() => sleep(3_600_000)).then(visit))
+  }
+  expect(await outcomeOf(visiting(client))).toBe("holds")
+  const wrapper = { set: (key: string, date: number) => client.set(key, date) }
+  await expect(outcomeOf(visiting(wrapper))).rejects.toThrow("at a future date")
+})

@@ -9,6 +9,7 @@ import { ignore, isPool, type PoolClient } from "../postgres/driver.ts"
 import { requireMark } from "../postgres/mark.ts"
 import { requireMarkOfPool } from "../postgres/server.ts"
 import type { Controller } from "../remote/controller.ts"
+import { noteMarked } from "../remote/older-data.ts"
 import { watchRemoteRedis } from "./redis-client.ts"
 
 /** The parts of a `Client` of `pg` that are needed. */
@@ -33,5 +34,6 @@ const requireMarkOfClient = async (client: Client): Promise<void> => {
 export const watchRemoteClient = (network: Controller, name: string, target: object): void => {
   if (isPool(target)) checkUnguarded(network, ifReachable(() => requireMarkOfPool(target)))
   else if (isClient(target)) checkUnguarded(network, ifReachable(() => requireMarkOfClient(target)), target._connecting)
-  else watchRemoteRedis(network, name, target)
+  else return watchRemoteRedis(network, name, target)
+  noteMarked(network, name)
 }

@@ -209,16 +209,16 @@ describe("a process that polls with its own interval", () => {
       const timer = setInterval(() => (clearInterval(timer), resolve(poll())), period)
     })
 
-  it.each(["directly", "through a handler"])("reaches an undeclared server %s, but not after a day", async (how) => {
+  it.each(["directly", "through a handler"])("reaches an undeclared server %s, but not after a minute", async (how) => {
     const after = (period: number): Promise<string> =>
       outcomeOf((world) => {
         const store = world.remote("store", { count })
         const request = world.fetch(async () => Response.json(await store.count()))
         const poll = (): Promise<unknown> => how === "directly" ? store.count() : request("http://shop.test")
-        world.process("ann", () => poll().then(polling(period, poll)))
+        world.process("ann", () => poll().then(polling(period, () => (Date.now(), poll()))))
       })
-    expect(await after(DAY)).toMatch(/^escaped: the code reaches /)
-    expect(await after(HOUR)).toMatch(/^holds/)
+    expect(await after(HOUR)).toMatch(/^escaped: the code reaches /)
+    expect(await after(60_000)).toMatch(/^holds/)
   })
 
   it("needs no world.runFor", async () => {

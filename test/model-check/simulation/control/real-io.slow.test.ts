@@ -309,14 +309,15 @@ it("closes a file handle that a process has left open, without Node's uncaught e
   let descriptor = -1
   await simulate(alone(async () => descriptor = (await fs.promises.open(import.meta.filename)).fd))
   const { ino } = fs.fstatSync(descriptor)
+  // Another file may get its number.
+  const isOpen = (): Promise<boolean> => promisify(fs.fstat)(descriptor).then((stats) => stats.ino === ino, () => false)
   setFlagsFromString("--expose-gc")
   const errors: Array<unknown> = []
   process.setUncaughtExceptionCaptureCallback((error) => errors.push(error))
   onTestFinished(() => process.setUncaughtExceptionCaptureCallback(null))
-  await vi.waitFor(() => {
+  await vi.waitFor(async () => {
     runInNewContext("gc()")
-    // Another file may get its number.
-    expect(() => fs.fstatSync(descriptor).ino === ino || expect.unreachable()).toThrow()
+    expect(await isOpen()).toBe(false)
   }, 20_000)
   await sleep(10)
   expect(errors).toEqual([])

@@ -11,7 +11,7 @@ import { populate } from "../control/file-functions.ts"
 import { bodyOf, listening } from "../loopback.ts"
 import { DESTRUCTIVE, HARMLESS, UNDATED } from "./older-files.ts"
 
-const HOUR = 3_600_000
+const MINUTE = 60_000
 
 describe("a file that is older than the test, at a future date", () => {
   let root: string
@@ -58,21 +58,47 @@ describe("a file that is older than the test, at a future date", () => {
 })
 
 describe("an undeclared server behind a remote", () => {
-  const reaching = (origin: string, time: number, by: string): Scenario => (world) => {
+  const reaching = (origin: string, time: number, by: string, readsDate = true): Scenario => (world) => {
     const store = world.remote("store", () => bodyOf(get(origin, { agent: false })))
     const fake = world.remote("fake", async () => "")
-    world.process("ann", () => sleep(time).then(() => by === "a process" ? store() : fake()))
+    world.process("ann", async () => {
+      await sleep(time)
+      if (readsDate) Date.now()
+      await (by === "a process" ? store() : fake())
+    })
+    if (by === "the teardown") world.teardown(() => store())
     return async () => void (by === "the final check" && await store())
   }
 
-  it.each(["a process", "the final check"])("gets no request of %s after more than two hours", async (by) => {
+  const refusal = (port: number): object => ({
+    reason: "escaped",
+    message: expect.stringMatching(`reaches 127.0.0.1:${port} at a future date.*world.server.*maxDelay`),
+  })
+
+  it.each(["a process", "the final check"])("gets no request of %s after more than a minute", async (by) => {
     await using server = await listening()
-    await expect(simulate(reaching(server.origin, 2 * HOUR + 1, by))).rejects.toMatchObject({
-      reason: "escaped",
-      message: expect.stringMatching(`reaches 127.0.0.1:${server.port} at a future date.*world.server, use a fake`),
-    })
+    await expect(simulate(reaching(server.origin, MINUTE + 1, by))).rejects.toMatchObject(refusal(server.port))
     expect(server.seen).toEqual({ connections: 0, requests: 0 })
-    expect((await simulate(reaching(server.origin, 2 * HOUR, by))).verdict).toBe("holds")
+    expect((await simulate(reaching(server.origin, MINUTE, by))).verdict).toBe("holds")
     expect(server.seen.requests).toBeGreaterThan(0)
   })
+
+  it("gets no request after a default pause, but after one of half a minute", async () => {
+    await using server = await listening()
+    const scenario: Scenario = (world) => {
+      const sweep = world.remote("store", (now: number) => bodyOf(get(`${server.origin}/${now}`, { agent: false })))
+      world.process("ann", () => sweep(Date.now()).then(() => sweep(Date.now())))
+    }
+    await expect(simulate(scenario, { faults: { pause: 1 } })).rejects.toMatchObject(refusal(server.port))
+    expect((await simulate(scenario, { faults: { pause: 1, maxDelay: MINUTE / 2 } })).verdict).toBe("holds")
+  })
+
+  it.each([["code that never reads the date", "a process", false], ["the teardown", "the teardown", true]])(
+    "gets the requests of %s",
+    async (_, by, readsDate) => {
+      await using server = await listening()
+      expect((await simulate(reaching(server.origin, 1_440 * MINUTE, by, readsDate))).verdict).toBe("holds")
+      expect(server.seen.requests).toBeGreaterThan(0)
+    },
+  )
 })

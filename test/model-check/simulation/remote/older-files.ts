@@ -33,8 +33,11 @@ const later = (work: () => unknown): Case => after(DAY, work)
 /** Is opened before each simulation. */
 let target: Target
 
+/** `mkstemp` returns an open file. */
+const closed = (result: unknown): unknown => Object(result).handle?.close()
+
 const laterEach = (calls: typeof DESTROYS): Record<string, Case> =>
-  Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, later(() => call(target))]))
+  Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, later(async () => closed(await call(target)))]))
 
 const saveAtomically = (text: string): void => {
   fs.writeFileSync("draft", text)
@@ -54,6 +57,20 @@ const sweepingNotes = (time: number, path: string, readOnly = false): Case => (w
   return after(time, () => statement.run(Date.now() - DAY / 2))(world)
 }
 
+/** A job reads the date, and then opens a database for each of its runs. */
+const daily = (
+  path: string,
+  date: () => number,
+  use = (db: DatabaseSync, sql: string): unknown => db.exec(sql),
+): Case =>
+  later(() => {
+    const sql = `delete from notes where at < ${date()}`
+    using db = new DatabaseSync(path)
+    use(db, sql)
+  })
+
+const now = (): number => Date.now()
+
 /** These would destroy the data. */
 export const DESTRUCTIVE: Record<string, Case> = {
   ...laterEach(DESTROYS),
@@ -71,6 +88,9 @@ export const DESTRUCTIVE: Record<string, Case> = {
     return () => sweep()
   },
   "a sweep of SQLite": sweepingNotes(DAY, "notes.db"),
+  "a job that opens SQLite for exec": daily("notes.db", now),
+  "a job that opens SQLite for a statement": daily("notes.db", now, (db, sql) => db.prepare(sql).run()),
+  "a job that opens SQLite for a tag store": daily("notes.db", now, (db) => db.createTagStore().run`delete from notes`),
 }
 
 /** These must hold. */
@@ -95,6 +115,17 @@ export const HARMLESS: Record<string, Case> = {
     world.process("ann", () => {})
   },
   "a sweep of SQLite at the present": sweepingNotes(0, "notes.db"),
+  "a job that opens SQLite, but never reads the date": daily("notes.db", () => 0),
+  "a job that opens a copy of SQLite": (
+    world,
+  ) => (fs.copyFileSync("notes.db", "copy.db"), daily("copy.db", now)(world)),
+  "a teardown that opens SQLite": (world) => {
+    world.teardown(() => {
+      using db = new DatabaseSync("notes.db")
+      db.exec("delete from notes")
+    })
+    return later(now)(world)
+  },
   "a query of a read-only SQLite": sweepingNotes(DAY, "notes.db", true),
   "a sweep of a copy of SQLite": (
     world,
