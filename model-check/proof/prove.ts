@@ -119,11 +119,10 @@ export const startProver = Effect.fnUntraced(function*(options: ProveOptions, lo
  *
  * @example
  * ```ts
- * import { Effect } from "effect"
  * import { prove } from "touchstone/proof"
  * import { optimisticLockProof } from "touchstone/spec/lock"
  *
- * const result = await Effect.runPromise(prove(optimisticLockProof))
+ * const result = await prove(optimisticLockProof)
  * result.verdict // => "proved"
  * ```
  *

@@ -17,9 +17,11 @@ import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { invalid, withKnownKeys } from "../../src/model/validation/definition.ts"
 import { rejectSystem } from "../../src/model/validation/model-argument.ts"
+import { warn } from "../../src/model/validation/warning.ts"
 import { shrinkTrials } from "../../src/model/values/shrink.ts"
 import type { Plain, Variables } from "../../src/model/variables/variable.ts"
 import { attempt, emptyReport } from "../check/check.ts"
+import { STALE_REPLAY } from "../check/stale-replay.ts"
 import { requireStatedRules } from "../engine/unstated-rules.ts"
 import { GuidedWalker, numbersOf } from "../engine/walk/guided-walk.ts"
 import { validateWalks } from "../engine/walk/walk-search.ts"
@@ -90,7 +92,7 @@ export interface ConformanceOptions<
   readonly depth?: number
   /** The random seed; 0 by default. The walks depend only on the model and the seed. */
   readonly seed?: number
-  /** Runs only this walk. A failure prints the numbers to pass. */
+  /** The numbers that a failure has printed. That walk runs first, and the others follow only if it no longer fails. */
   readonly replay?: ReadonlyArray<number>
   /** The timeout for each call of the system; 1,000 by default. `Infinity` disables it. */
   readonly milliseconds?: number
@@ -200,6 +202,8 @@ const runEngine = <B>(model: AnyModel, engine: () => B): Effect.Effect<B, NotAsE
     ({ message }) => new NotAsExpected({ message: `${model.name}: ${message}` }),
   )
 
+type OnSeen = (seen: { readonly [name: string]: unknown }) => void
+
 /**
  * Drives a new system along a trace, up to the first divergence.
  *
@@ -209,7 +213,7 @@ const drive = Effect.fnUntraced(function*(
   model: AnyModel,
   { actions, begin = () => {}, milliseconds = 1_000, observe, release, system }: AnyOptions,
   { steps }: Trace,
-  onSeen: (seen: { readonly [name: string]: unknown }) => void = () => {},
+  onSeen: OnSeen = () => {},
 ) {
   const different = (after: number, ...lines: ReadonlyArray<string>): Difference => ({ after, lines })
   const variables = observable(model)
@@ -300,7 +304,6 @@ const shrinkAndReport = Effect.fnUntraced(function*(
  * ```ts
  * import { conforms } from "touchstone/testing"
  * import { variables } from "touchstone"
- * import { Effect } from "effect"
  *
  * const { action, model } = variables({ on: [true, false] })
  * const lamp = model({
@@ -309,14 +312,14 @@ const shrinkAndReport = Effect.fnUntraced(function*(
  *   actions: { toggle: action((s) => ({ on: !s.on })), turn: action({ on: [true, false] }, (_, { on }) => ({ on })) },
  * })
  *
- * const { taken } = await Effect.runPromise(conforms(lamp, {
+ * const { taken } = await conforms(lamp, {
  *   system: () => ({ isOn: false }),
  *   actions: {
  *     toggle: (lamp) => { lamp.isOn = !lamp.isOn },
  *     turn: async (lamp, { on }) => { lamp.isOn = on },
  *   },
  *   observe: (lamp) => ({ on: lamp.isOn }),
- * }))
+ * })
  * Object.keys(taken) // => ["toggle", "turn"]
  * ```
  *
@@ -339,22 +342,24 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
     const required = yield* runEngine(model, () => requiredGoals(goalsOf(model), options.mustReach))
     const coverage = new WalkCoverage(walked, () => guided.walkers.milestones)
     const times = new Map(Object.keys(model.actions).map((action) => [action, 0]))
-    const walkCount = replay === undefined ? walks : 1
+    const follow = Effect.fnUntraced(function*(trace: Trace, onSeen?: OnSeen) {
+      const difference = yield* drive(model, options, trace, onSeen)
+      if (difference === undefined) return
+      yield* new NotAsExpected({ message: yield* shrinkAndReport(model, options, guided, difference) })
+    })
+    if (replay !== undefined) {
+      yield* follow(yield* runEngine(model, () => guided.walker.walk([replay]).trace))
+      warn(`${model.name}: ${STALE_REPLAY}`)
+    }
     let steps = 0
     const observed = new Map<string, boolean>()
-    for (let made = 0; made < walkCount; made++) {
-      const trace = yield* runEngine(
-        model,
-        () => replay === undefined ? walkOf(guided, options, made, depth) : guided.walker.walk([replay]).trace,
-      )
-      const difference = yield* drive(model, options, trace, (seen) => {
+    for (let made = 0; made < walks; made++) {
+      const trace = yield* runEngine(model, () => walkOf(guided, options, made, depth))
+      yield* follow(trace, (seen) => {
         for (const [name, value] of Object.entries(seen)) {
           observed.set(name, observed.get(name) === true || hasObservations(model.variables[name], value))
         }
       })
-      if (difference !== undefined) {
-        return yield* new NotAsExpected({ message: yield* shrinkAndReport(model, options, guided, difference) })
-      }
       const calls = trace.steps.slice(1).map(({ action, parameters }) => ({ action: action!, parameters }))
       steps += calls.length
       for (const { action } of calls) times.set(action, times.get(action)! + 1)
@@ -364,19 +369,16 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
     const taken = Object.fromEntries(times)
     const problems = [...observed].filter(([, isInformative]) => !isInformative)
       .map(([name]) => `observe returns ${name}, but never any of its keys; return some of them, or omit it`)
-    // One replayed walk need not take every action.
-    if (replay === undefined) {
-      problems.push(
-        ...Object.keys(taken).filter((action) => taken[action] === 0 && !Object.hasOwn(unreachable, action))
-          .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
-        ...Object.keys(unreachable).filter((action) => taken[action] !== 0)
-          .map((action) => `${action} is listed as unreachable, but was reached`),
-        ...missedGoals(required, { ...unseen, actions: [] })
-          .map((milestone) => `no walk reached ${milestone}; raise walks or depth`),
-      )
-    }
+    problems.push(
+      ...Object.keys(taken).filter((action) => taken[action] === 0 && !Object.hasOwn(unreachable, action))
+        .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
+      ...Object.keys(unreachable).filter((action) => taken[action] !== 0)
+        .map((action) => `${action} is listed as unreachable, but was reached`),
+      ...missedGoals(required, { ...unseen, actions: [] })
+        .map((milestone) => `no walk reached ${milestone}; raise walks or depth`),
+    )
     if (problems.length > 0) return yield* new NotAsExpected({ message: `${model.name}: ${problems.join("; ")}` })
-    return { walks: walkCount, steps, taken, unseen }
+    return { walks, steps, taken, unseen }
   }))
 
 /**

@@ -1,17 +1,19 @@
 /**
  * Expands folders and glob patterns on the command line into model files.
  *
- * Finding the exports of a file means running it, which might start a server or a test. So only files that import
- * Touchstone and export a value are selected. Test files, packages and build output are skipped.
+ * Finding the exports of a file means running it, which might start a server or a test. So only files that export a
+ * value, and whose imports lead to Touchstone, are selected. A skipped file may hold a model all the same, so each gets a
+ * note, unless it is a package's or in a hidden folder.
  *
  * @module
  */
 import { Effect } from "effect"
 import { globSync, readdirSync, readFileSync, statSync } from "node:fs"
-import { basename } from "node:path"
+import { basename, resolve } from "node:path"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { UsageError } from "../usage-error.ts"
 import { isPattern } from "./argument.ts"
+import { ImportGraph } from "./import-graph.ts"
 import { declaredSuite, familyNamed } from "./suite-names.ts"
 
 /** The error for a folder or pattern that contains nothing to check. */
@@ -25,10 +27,8 @@ const MAX_ENTRIES = 100_000
 
 const SOURCE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/
 const TEST = /\.(?:test|spec)\.(?:[cm]?[jt]s|[jt]sx)$/
-const SKIPPED_FOLDERS = /^(?:\..+|node_modules|dist|build|out|coverage)$/
-
-/** Matches an import of Touchstone. Anchoring it to the start of a line excludes comments. */
-const IMPORTS = /^\s*(?:import|export)\b[^;"'`]*["']touchstone(?:\/[\w/-]+)?["']|\brequire\(\s*["']touchstone\b/m
+const FOREIGN_FOLDERS = /^(?:\..+|node_modules)$/
+const OUTPUT_FOLDERS = /^(?:dist|build|out|coverage)$/
 
 /** Matches an `export` statement, unless it is empty or exports only types. */
 const EXPORTS = /(?:^|[;}]|\*\/)\s*export\b(?!\s+(?:type|interface)\b|\s*\{\s*\})/m
@@ -40,14 +40,34 @@ const COMMONJS_EXPORTS =
 /** Whether a file is a test, by its name. */
 const isTest = (path: string): boolean => TEST.test(path)
 
-const isModelFile = (path: string): boolean => {
-  if (!SOURCE.test(path) || isTest(path)) return false
-  const text = readFileSync(path, "utf8")
-  return IMPORTS.test(text) && (EXPORTS.test(text) || COMMONJS_EXPORTS.test(text))
+const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+
+/** The reasons to skip a file or folder. Each continues "skipped …". */
+const SKIPPED = {
+  unrelated: "files whose imports do not lead to Touchstone",
+  script: "files that export no value",
+  test: "tests",
+  folder: "build output and linked folders",
 }
 
-/** The files under a folder, sorted by name. Symbolic links are not followed, since they may form cycles. */
-const filesBelow = (folder: string, maxEntries: number): ReadonlyArray<string> => {
+type Reason = keyof typeof SKIPPED
+
+const reasonToSkip = (path: string, imports: ImportGraph): Reason | undefined => {
+  if (isFolder(path)) return "folder"
+  if (isTest(path)) return "test"
+  if (!imports.importsTouchstone(path) && !imports.reachesTouchstone(path)) return "unrelated"
+  const text = readFileSync(path, "utf8")
+  return EXPORTS.test(text) || COMMONJS_EXPORTS.test(text) ? undefined : "script"
+}
+
+const isSourceFile = (path: string): boolean =>
+  SOURCE.test(path) && statSync(path, { throwIfNoEntry: false })?.isFile() === true
+
+/**
+ * The source files under a folder, sorted by name, and the folders that it does not enter: build output, and symbolic
+ * links, which may form cycles.
+ */
+const pathsBelow = (folder: string, maxEntries: number): ReadonlyArray<string> => {
   let count = 0
   const below = (folder: string): ReadonlyArray<string> => {
     const entries = readdirSync(folder, { withFileTypes: true })
@@ -57,32 +77,59 @@ const filesBelow = (folder: string, maxEntries: number): ReadonlyArray<string> =
     }
     return entries.toSorted((one, other) => one.name < other.name ? -1 : 1).flatMap((entry) => {
       const path = `${folder.replace(/[/\\]$/, "")}/${entry.name}`
-      if (!entry.isDirectory()) return entry.isFile() ? [path] : []
-      return SKIPPED_FOLDERS.test(entry.name) ? [] : below(path)
+      const isLinkedFolder = entry.isSymbolicLink() && isFolder(path)
+      if (!entry.isDirectory() && !isLinkedFolder) return isSourceFile(path) ? [path] : []
+      if (FOREIGN_FOLDERS.test(entry.name)) return []
+      return isLinkedFolder || OUTPUT_FOLDERS.test(entry.name) ? [path] : below(path)
     })
   }
   return below(folder)
 }
 
-const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+const pathsMatching = (pattern: string): ReadonlyArray<string> => {
+  const exclude = (path: string): boolean => [FOREIGN_FOLDERS, OUTPUT_FOLDERS].some((name) => name.test(basename(path)))
+  return globSync(pattern, { exclude }).filter(isSourceFile).toSorted()
+}
+
+interface Skipped {
+  readonly path: string
+  readonly reason: Reason
+}
 
 /**
- * The model files in a folder or matching a pattern; `undefined` if the argument is neither.
+ * The model files in a folder or matching a pattern, and the rest; `undefined` if the argument is neither. The files that
+ * import Touchstone themselves come first, so that a model has the name of its file, and not of an index.
  *
  * @throws if a file cannot be read, or the folder has more than `maxEntries` entries.
  */
-export const filesIn = (argument: string, maxEntries = MAX_ENTRIES): ReadonlyArray<string> | undefined => {
-  if (isFolder(argument)) return filesBelow(argument, maxEntries).filter(isModelFile)
-  if (!isPattern(argument)) return undefined
-  const exclude = (path: string): boolean => SKIPPED_FOLDERS.test(basename(path))
-  return globSync(argument, { exclude }).filter((path) => statSync(path).isFile() && isModelFile(path)).toSorted()
+export const filesIn = (
+  argument: string,
+  maxEntries = MAX_ENTRIES,
+): { readonly files: ReadonlyArray<string>; readonly skipped: ReadonlyArray<Skipped> } | undefined => {
+  if (!isFolder(argument) && !isPattern(argument)) return undefined
+  const imports = new ImportGraph()
+  const [direct, indirect, skipped]: [Array<string>, Array<string>, Array<Skipped>] = [[], [], []]
+  for (const path of isFolder(argument) ? pathsBelow(argument, maxEntries) : pathsMatching(argument)) {
+    const reason = reasonToSkip(path, imports)
+    if (reason !== undefined) skipped.push({ path, reason })
+    else (imports.importsTouchstone(path) ? direct : indirect).push(path)
+  }
+  return { files: [...direct, ...indirect], skipped }
 }
+
+const notesOn = (skipped: ReadonlyArray<Skipped>): ReadonlyArray<string> =>
+  Array.from(
+    Map.groupBy(skipped, ({ reason }) => reason),
+    ([reason, group]) => `skipped ${SKIPPED[reason]}: ${[...new Set(group.map(({ path }) => path))].join(", ")}`,
+  )
 
 /** The arguments of a command, with files in place of folders and patterns. */
 interface Arguments {
   readonly targets: ReadonlyArray<string>
   /** The targets that came from a folder or pattern and were not named explicitly. */
   readonly unnamed: ReadonlySet<string>
+  /** Names the files that were skipped, one sentence for each reason. */
+  readonly notes: ReadonlyArray<string>
 }
 
 /**
@@ -96,20 +143,24 @@ export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite
   const unnamed = new Set<string>()
   const named = given.every(isTest) ? given : given.filter((argument) => !isTest(argument))
   const targets: Array<string> = []
+  const skipped = given.filter((path) => !named.includes(path)).map((path): Skipped => ({ path, reason: "test" }))
   for (const argument of named) {
     const family = familyNamed(suites, argument)
     if (family.length > 0 && !isFolder(argument)) {
       for (const { name } of family) targets.push(name)
       continue
     }
-    const files = yield* Effect.try({
+    const found = yield* Effect.try({
       try: () => declaredSuite(suites, argument) === undefined ? filesIn(argument) : undefined,
       catch: (error) => new UsageError(`${argument}: ${error instanceof Error ? error.message : String(error)}`),
     })
-    if (files?.length === 0) return yield* nothingIn(argument)
-    for (const file of files ?? []) if (!named.includes(file)) unnamed.add(file)
-    targets.push(...files ?? [argument])
+    if (found?.files.length === 0) return yield* nothingIn(argument)
+    for (const file of found?.files ?? []) if (!named.includes(file)) unnamed.add(file)
+    targets.push(...found?.files ?? [argument])
+    skipped.push(...found?.skipped ?? [])
   }
-  const result: Arguments = { targets, unnamed }
+  const absolute = new Set(targets.map((target) => resolve(target)))
+  const notes = notesOn(skipped.filter(({ path }) => !absolute.has(resolve(path))))
+  const result: Arguments = { targets, unnamed, notes }
   return result
 })

@@ -130,7 +130,7 @@ export const withOpenFacts = async <Subject extends object, Settings extends Kit
     const value = FACTS[name].strict
     const { settings, subject } = declaring(closed, name, value)
     const share = strictFact !== undefined || FACTS[name].hasFullBudget ? 1 : STRICT_EFFORT
-    const strictSettings = { ...settings, effort: effort * share, strictFact: strictFact ?? name }
+    const strictSettings = { ...settings, effort: effort * share, replay: undefined, strictFact: strictFact ?? name }
     openFacts.push({ name, value, result: await check(subject, strictSettings).catch(asResult) })
   }
   const executions = openFacts.reduce((sum, { result }) => sum + result.executions, lenient.executions)

@@ -188,8 +188,8 @@ const searchWorkloads = async <Plan>(
   return run.finish(success, `${searched}, and a sample of ${generated} generated`)
 }
 
-const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>, token: string): Promise<KitResult> =>
-  run.replay(token, (id) => {
+const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>): Promise<KitResult | undefined> =>
+  run.replay((id) => {
     const workload = /^\d+$/.test(id) ? kit.fixed[Number(id)] : decodeWorkload<Workload<Plan>>(id)
     return workload?.plan ? { scenario: kit.scenario(workload.plan), label: labelOf(kit, workload) } : undefined
   })
@@ -212,9 +212,9 @@ const runWithControls = async <Case extends string, Plan>(
   // The workloads in which callers share a client have no faults.
   const faults = settings.strictFact === "sharedClient" ? [] : kit.faults
   const run = new KitRun<string>({ ...kit, faults, limits, fixedLimits }, settings)
-  const search = settings.replay === undefined
-    ? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })
-    : replayWorkload(kit, run, settings.replay)
+  const search = replayWorkload(kit, run).then((replayed) =>
+    replayed ?? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })
+  )
   const result = await controls.reviewed(
     search,
     ["progress"],

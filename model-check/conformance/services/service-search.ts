@@ -61,16 +61,15 @@ const combinationsFor = ({ outage }: ServicePlan): ReadonlyArray<FaultBudgets> =
 const searchWorkloads = async <Plan extends ServicePlan>(
   kit: ServiceKit<string, Plan>,
   run: KitRun<string>,
-  { effort, replay, seed, without }: KitSettings,
+  { effort, seed, without }: KitSettings,
   budget: typeof BUDGETS.real,
 ): Promise<KitResult> => {
   const labelOf = (plan: Plan): WorkloadLabel => ({ id: encodeWorkload(plan), title: kit.describe(plan) })
-  if (replay !== undefined) {
-    return run.replay(replay, (id) => {
-      const plan = decodeWorkload<Plan>(id)
-      return plan && { scenario: kit.scenario(plan), label: labelOf(plan) }
-    })
-  }
+  const replayed = await run.replay((id) => {
+    const plan = decodeWorkload<Plan>(id)
+    return plan && { scenario: kit.scenario(plan), label: labelOf(plan) }
+  })
+  if (replayed !== undefined) return replayed
 
   let steps = 0
   /** Returns the result if it is a violation. */

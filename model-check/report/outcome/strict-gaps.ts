@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { remarksOfKind } from "../../engine/remarks.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { coverageOf } from "./coverage-gaps.ts"
 import { isAsExpected } from "./judgement.ts"
@@ -25,6 +26,7 @@ const gapsOf = (outcomes: Outcomes, suite: ExcusingSuite | undefined): ReadonlyA
   const countsActions = !outcomes.some(({ isSystem }) => isSystem)
   return [
     ...results.size === 0 ? ["it has no property, so the check is vacuous"] : [],
+    ...new Set(reports.flatMap((report) => remarksOfKind(report, "stuck"))),
     ...(suite === undefined ? never : unexplained).filter(({ kind }) => kind === "property" || countsActions)
       .map(({ name, reason }) => `${name} was never exercised: ${reason}`),
     ...never.filter(({ callback, name }) => callback !== undefined && !Object.hasOwn(unreachable, name))

@@ -21,7 +21,7 @@ it.each(
     [{ seed: 1 }, false],
     [{ walks: 1 }, false],
     [{ scheduler: "uniform" }, false],
-    [{ replay: [0] }, false],
+    [{ replay: [0] }, true],
   ] as const,
 )("a shipped configuration must reach its witnesses only in its own walks: %j", (requested, mustReach) => {
   const expected = { verdict: "holds", fuzz: { walks: 5, depth: 5, seed: 3 } } as const

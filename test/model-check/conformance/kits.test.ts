@@ -110,7 +110,16 @@ describe("the report of a violation", () => {
     const { replay, report } = await checkSize(7)
     expect(report).toContain("Workload: size 7\n")
     expect((await checkSize(7, replay)).report).toBe(report)
-    expect((await checkSize(8, replay)).verdict).toBe("incomplete")
+  })
+
+  slow("comes from a new search if the workload of a token no longer fails", async () => {
+    const { replay } = await checkSize(7)
+    const stale = { warnings: [{ kind: "staleToken" }] }
+    expect(await checkSize(8, replay)).toMatchObject({
+      report: expect.stringContaining("Workload: size 8\n"),
+      ...stale,
+    })
+    expect(await checkSize(101, replay)).toMatchObject({ verdict: "holds", ...stale })
   })
 
   slow("has the fewest backends that show a balancer's bug", async () => {

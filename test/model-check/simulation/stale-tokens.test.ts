@@ -99,9 +99,28 @@ describe("a token of 0.18.0 with a plan for its timers", () => {
   })
 })
 
-it("reports a pass of a token's schedule as a replay only if the present scheduler has printed it", async () => {
-  const [replay, repaired] = [await tokenOf(counter({})), counter({ losesUpdates: false })]
-  expect((await simulate(repaired, { replay })).reason).toBe("one schedule was replayed, and it has no violation")
-  expect(await simulate(repaired, { replay: replay.replace(/^11::\w+:/, "10::") }))
-    .toMatchObject({ verdict: "holds", ...STALE })
+describe("a token whose schedule no longer fails", () => {
+  it("holds once the bug is fixed, whichever scheduler has printed it", async () => {
+    const [token, repaired] = [await tokenOf(counter({})), counter({ losesUpdates: false })]
+    for (const replay of [token, token.replace(/^11::\w+:/, "10::")]) {
+      expect(await simulate(repaired, { replay })).toMatchObject({ verdict: "holds", ...STALE })
+    }
+  })
+
+  const writers = (isWrong: (order: string) => boolean): Scenario => (world) => {
+    let order = ""
+    const db = world.remote("db", { append: async (name: string) => void (order += name) })
+    for (const name of ["a", "b"]) world.process(name, () => db.append(name).catch(() => {}))
+    return () => !isWrong(order)
+  }
+
+  it("fails if an edit has moved the bug to another schedule", async () => {
+    const options = { replay: await tokenOf(writers((order) => order === "ab")), allowIncomplete: true }
+    await expect(assertSimulation(writers((order) => order === "ba"), options)).rejects.toThrow(/^violated/)
+  })
+
+  it("is followed by the faults that the test has added since", async () => {
+    const options = { replay: await tokenOf(writers((order) => order === "ab")), faults: { lost: 1 } }
+    expect(await simulate(writers((order) => order === "a"), options)).toMatchObject({ verdict: "violated", ...STALE })
+  })
 })

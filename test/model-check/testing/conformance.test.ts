@@ -4,6 +4,7 @@ import { assertConforms, conforms } from "../../../model-check/testing/testing.t
 import { add, type AnyModel, bag, list, names, record, remove, set, struct, variables } from "../../../src/index.ts"
 import { withSlashes } from "../../support/slashes.ts"
 import { slow } from "../../support/slow.ts"
+import { capturedWarnings } from "../../support/warnings.ts"
 
 const clients = names("c", 2)
 
@@ -150,7 +151,16 @@ describe("a system that diverges from the model", () => {
     const message = await failureOf(conforms(lock, careless))
     const replay = JSON.parse(message.slice(message.indexOf("["), -2)) as ReadonlyArray<number>
     expect(await failureOf(conforms(lock, { ...careless, replay }))).toBe(message)
-    expect(await assertConforms(lock, { ...adapter, system: () => new RealLock(), replay })).toMatchObject({ steps: 2 })
+  })
+
+  it("is sought again if a replayed walk does not show it", async () => {
+    const warnings = capturedWarnings()
+    expect(await failureOf(conforms(lock, { ...careless, replay: [0] }))).toBe(
+      await failureOf(conforms(lock, careless)),
+    )
+    const repaired = { ...adapter, system: () => new RealLock(), replay: [0] }
+    expect(await assertConforms(lock, repaired)).toMatchObject({ walks: 100 })
+    expect(warnings).toEqual([expect.stringContaining("lock: the replayed walk does not fail: the walk has changed")])
   })
 
   it.each([
@@ -173,10 +183,18 @@ describe("a system that diverges from the model", () => {
   it("has no timeout if milliseconds is Infinity", async () => {
     const observe = ({ holder }: RealLock) =>
       new Promise<{ holder: typeof holder }>((resolve) => setTimeout(resolve, 5, { holder }))
+    const unreachable = { release: "the walk has one step" }
     const { steps } = await Effect.runPromise(
-      conforms(lock, { ...adapter, observe, system: () => new RealLock(), milliseconds: Infinity, replay: [0] }),
+      conforms(lock, {
+        ...adapter,
+        observe,
+        system: () => new RealLock(),
+        milliseconds: Infinity,
+        walks: 1,
+        depth: 16,
+      }),
     )
-    expect(steps).toBe(0)
+    expect(steps).toBe(1)
   })
 
   it("is reported if it cannot be created or observed", async () => {
@@ -229,11 +247,11 @@ describe("an observation", () => {
     },
   })
   const after = (observed: object) =>
-    conforms(shop as AnyModel, {
+    conforms({ ...shop, actions: {} } as AnyModel, {
       system: () => ({}),
-      actions: { enter: () => {} },
+      actions: {},
       observe: () => observed,
-      replay: [0],
+      walks: 1,
     })
 
   it("may be partial, and is compared according to each variable's kind", async () => {

@@ -9,9 +9,9 @@ it("only warns of a witness that other walks miss in a shipped suite, but fails 
   expect(stdout.match(/NOT AS EXPECTED: no walk reached .*/g)).toEqual(["NOT AS EXPECTED: no walk reached arrives"])
 })
 
-it("does not fail a user's suite because one replayed walk misses a witness", async () => {
-  const target = "test/model-check/fixtures/missed-witness.ts"
+it("searches again after a replayed walk without a violation, and says so", async () => {
+  const target = "two-phase/sabotage-one-missing-3-rms"
   const { status, stdout } = await touchstone("check", target, "--search", "walk", "--replay", "0,0")
-  expect(stdout).toContain("passed: no violation in 1 walk")
+  expect(stdout).toMatch(/violated +consistent[^]*the walk has changed/)
   expect(status).toBe(0)
 })

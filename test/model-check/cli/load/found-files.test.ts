@@ -1,5 +1,5 @@
 import { Effect } from "effect"
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
@@ -52,6 +52,63 @@ describe("model file discovery", () => {
     expect(await found(".")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs", "./lease.ts"])
     expect(await found("./consensus/")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs"])
     expect(await found("dist")).toEqual(["dist/lease.js"])
+  })
+
+  const below = (files: { readonly [path: string]: string }) => {
+    const folder = scratchFolder({ "lease.ts": model, ...files })
+    return filesIn(folder)!.files.map((path) => path.slice(folder.length + 1))
+  }
+
+  it.each([
+    `import { lease } from "./lease.ts"`,
+    `import { lease } from './lease.js'`,
+    `import {\n  type Lease, // the lease's type\n  lease,\n} from "./lease"`,
+    `import type { Lease } from "./other.ts"\nimport * as all from "./lease.ts"`,
+    `export * from "./lease.ts"`,
+    `const { lease } = require("./lease.ts")`,
+    `import { lease } from "@/lease"`,
+    `import { lease } from "#lease"`,
+  ])("follows the import %j", (text) => {
+    expect(below({
+      "tsconfig.json": JSON.stringify({ compilerOptions: { paths: { "@/*": ["./*"] } } }),
+      "package.json": JSON.stringify({ imports: { "#lease": "./lease.ts" } }),
+      "hasty.ts": `${text}\nexport const hasty = 1`,
+    })).toEqual(["lease.ts", "hasty.ts"])
+  })
+
+  it.each([
+    `import type { Lease } from "./lease.ts"`,
+    `import { type Lease, type Term } from "./lease.ts"`,
+    `export type * from "./lease.ts"`,
+    `/*\nimport { lease } from "./lease.ts"\n*/`,
+    "const source = `\nimport { lease } from \"touchstone\"`",
+    `export const name = "touchstone"`,
+    `import { listen } from "./missing.ts"\nimport "node:http"\nimport "./server.ts"`,
+  ])("does not run a file for %j", (text) => {
+    expect(below({ "server.ts": `${text}\nexport const port = 1` })).toEqual(["lease.ts"])
+  })
+
+  it("follows a chain of imports through a cycle", () => {
+    expect(below({
+      "a.ts": `export * from "./b.ts"\nexport * from "./c"`,
+      "b.ts": `export * from "./a.ts"`,
+      "c/index.ts": `export * from "../lease.ts"`,
+    })).toEqual(["lease.ts", "a.ts", "b.ts", "c/index.ts"])
+  })
+
+  it("names each file that it skips, unless that is a target too", async () => {
+    expect((await Effect.runPromise(withFiles(suites, [".", "script.ts"]))).notes).toEqual([
+      "skipped build output and linked folders: ./dist",
+      "skipped tests: ./lease.test.ts",
+      "skipped files whose imports do not lead to Touchstone: ./note.ts, ./server.ts",
+      "skipped files that export no value: ./typed-script.ts",
+    ])
+  })
+
+  it("names a linked folder, which it does not enter", () => {
+    const folder = scratchFolder({ "lease.ts": model })
+    symlinkSync(folder, join(folder, "loop"), "junction")
+    expect(filesIn(folder)!.skipped).toEqual([{ path: `${folder}/loop`, reason: "folder" }])
   })
 
   it("expands glob patterns", async () => {

@@ -69,11 +69,12 @@ describe("the walks that reach a property", () => {
     expect(warnings).toEqual(["touchstone: warning: counter: no walk reached far; try more walks or a larger depth"])
   })
 
-  it("must exist for a fuzz test with mustReach to pass, unless it replays one walk", () => {
+  it("must exist for a fuzz test with mustReach to pass, even with a replay", () => {
     const { message } = Effect.runSync(Effect.flip(fuzz(counter, { walks: 7, depth: 5, mustReach: true })))
     expect(message).toBe("counter: no walk reached far; try more walks or a larger depth")
     expect(Effect.runSync(fuzz(counter, { walks: 7, depth: 20, mustReach: true })).walks).toBe(7)
-    expect(Effect.runSync(fuzz(counter, { replay: [0, 0], mustReach: true })).walks).toBe(1)
+    const replaying = fuzz(counter, { walks: 7, depth: 5, replay: [0, 0], mustReach: true })
+    expect(Effect.runSync(Effect.flip(replaying)).message).toContain(message)
   })
 })
 
