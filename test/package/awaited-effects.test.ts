@@ -1,4 +1,5 @@
 import { Context, Effect, Layer, Schema, type Scope } from "effect"
+import { inspect } from "node:util"
 import { describe, expect, expectTypeOf, it } from "vitest"
 import { holdsInSimulation } from "../../model-check/simulation/index.ts"
 import { suite } from "../../model-check/suite-definition/suite.ts"
@@ -44,6 +45,12 @@ describe("an awaited Effect", () => {
     ["holdsInSimulation", () => holdsInSimulation((world) => (world.process("a", async () => {}), () => false))],
   ])("fails a wrong test of %s", async (_, test) => {
     await expect(async () => await test()).rejects.toBeInstanceOf(NotAsExpected)
+  })
+
+  it("rejects with an error that Node prints as lines", async () => {
+    expect(await holds(wrong).then(undefined, inspect)).toMatch(
+      /^NotAsExpected: counter: verdict violated.*\n +violated/,
+    )
   })
 
   it("gives its result, with its type", async () => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Data, Effect, Result } from "effect"
+import { Data, Effect, Inspectable, Result } from "effect"
 import { legible } from "../text/string.ts"
 
 /**
@@ -14,6 +14,11 @@ import { legible } from "../text/string.ts"
 export class NotAsExpected extends Data.TaggedError("NotAsExpected")<{ readonly message: string }> {
   constructor({ message }: { readonly message: string }) {
     super({ message: legible(message) })
+  }
+
+  /** `node:test` inspects an error, and Effect's default would show the whole trace as one escaped line. */
+  [Inspectable.NodeInspectSymbol](): string {
+    return `${this._tag}: ${this.message}`
   }
 }
 

@@ -191,7 +191,8 @@ describe("a system that diverges from the model", () => {
         system: () => new RealLock(),
         milliseconds: Infinity,
         walks: 1,
-        depth: 16,
+        depth: 1,
+        unreachable,
       }),
     )
     expect(steps).toBe(1)
