@@ -28,7 +28,7 @@ export const snapshot = <A>(
   const prototype = Object.getPrototypeOf(value)
   if (prototype !== Object.prototype) {
     // A peer is a proxy, and stands for an address.
-    if (types.isProxy(value) || value instanceof Error || types.isNativeError(value)) return value
+    if (types.isProxy(value) || value instanceof Error || Error.isError(value)) return value
     if (types.isPromise(value)) return reject("a promise")
     if (types.isMap(value)) return new Map(snapshot([...value], reject, depth, instances)) as A
     if (types.isSet(value)) return new Set(snapshot([...value], reject, depth, instances)) as A
