@@ -105,7 +105,8 @@ export default defineConfig({
       project("slow-isolated", slowFiles.filter(isIsolated), { isolate: true }),
       project("slow-mocked", all.filter(mocks), MOCKING),
       project("browser", all.filter(needsBrowser)),
-      project("package", PACKAGE),
+      // Vitest resolves one of their tools to its TypeScript sources, which Node does not run.
+      project("package", PACKAGE, { experimental: { viteModuleRunner: true } }),
       project("conformance", [CONFORMANCE]),
     ],
     setupFiles: ["test/support/replay.ts", "test/support/globals.ts", "test/support/late-optimisation.ts"],
