@@ -6,6 +6,7 @@
  */
 import type { AnyModel } from "../../src/model/model.ts"
 import { earlierSettingsOf } from "../../src/model/system-parts.ts"
+import { modelUnder } from "../engine/checkpoint/stored-rules.ts"
 import { WalkSearch } from "../engine/walk/walk-search.ts"
 import type { CheckOptions } from "./options.ts"
 
@@ -24,5 +25,5 @@ const violates = (model: AnyModel, options: CheckOptions): boolean | undefined =
 export const modelForReplay = (model: AnyModel, options: CheckOptions): AnyModel => {
   const earlier = options.replay === undefined ? [] : earlierSettingsOf(model)
   if (earlier.length === 0 || violates(model, options) !== false) return model
-  return earlier.values().map(({ applyTo }) => applyTo(model)).find((one) => violates(one, options)) ?? model
+  return earlier.values().map(({ id }) => modelUnder(model, id)).find((one) => violates(one, options)) ?? model
 }

@@ -89,8 +89,8 @@ export const variant = <V extends Variables>(
     ...(constraint !== undefined && { constraint }),
     ...(fairness !== undefined && { fairness }),
   })
-  // These describe the system's own actions, which the variant may have replaced.
-  const system = Struct.omit(systemPartsOf(base), ["mayBeUnexercised", "withAliases"])
+  // This describes the system's own actions, which the variant may have replaced.
+  const system = Struct.omit(systemPartsOf(base), ["mayBeUnexercised"])
   // A verdict on a system is about the system as defined, so any change to its actions is an assumption.
   const unexplained = base.processes === undefined || replaced.length === 0
     ? null

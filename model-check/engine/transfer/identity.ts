@@ -132,6 +132,9 @@ export const optionsIn = (
 
 const [VERSION, VARIABLE, FUNCTION] = ["the version of Touchstone", "the variable ", "the function "]
 
+/** In an identity, the key for an action is this prefix followed by the action's name. */
+export const ACTION = "the action "
+
 /** In an identity, the key for a property is this prefix followed by the property's name. */
 export const PROPERTY = "the property "
 
@@ -160,7 +163,7 @@ const identity = (
         VARIABLE + name,
         digest(`${kind} ${values.map((value) => encode(slot, value)).join("")}`),
       ]),
-      ...digests("the action ", model.actions),
+      ...digests(ACTION, model.actions),
       ...digests(PROPERTY, model.properties),
       ...livenessTexts(model).map(([name, text]) => [name, digest(text)]),
       ...innerFunctions(model).filter(([, inner]) => !builtIn.has(inner))

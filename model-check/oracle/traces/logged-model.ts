@@ -9,11 +9,8 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 
-/** A model with every input and rule that a deployment of it has. */
-export const deployedModel = (model: AnyModel): AnyModel => {
-  const { shipped, withAliases } = systemPartsOf(model)
-  return withAliases?.(model) ?? shipped?.asDeployed?.(model) ?? model
-}
+/** A model with every rule that a deployment of it has. */
+export const deployedModel = (model: AnyModel): AnyModel => systemPartsOf(model).shipped?.asDeployed?.(model) ?? model
 
 /**
  * The `model` whose behaviours are the real runs of a given one. Its variants for clock readings and for earlier

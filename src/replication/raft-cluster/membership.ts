@@ -34,9 +34,6 @@ const { input, next } = server
 /** The number of rounds after which a learner counts as too slow to ever catch up. */
 const ROUNDS = 10
 
-/** The inputs that make the same changes as `change`. */
-export const CHANGE_ALIASES = ["addServer", "removeServer"]
-
 /** The leader's election timer has fired. A learner that was silent for a whole timeout is unavailable, and dropped. */
 export const checkLearner = (state: State): State => {
   const { role } = state

@@ -6,7 +6,6 @@
 import { knownOptions } from "../../model/validation/options.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { Budget } from "../../system/faults/budget.ts"
-import { withAliases } from "../../system/process/input-alias.ts"
 import { withBatchSize } from "../../system/process/message-size.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { setOf, withSafetyParameters } from "../../system/process/safety-parameters.ts"
@@ -18,7 +17,7 @@ import { responseSubject } from "../response-subject.ts"
 import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"
-import { CHANGE_ALIASES, membership } from "./membership.ts"
+import { membership } from "./membership.ts"
 import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, settingsOf } from "./options.ts"
 import { reads } from "./reads.ts"
 import { replication } from "./replication.ts"
@@ -103,9 +102,8 @@ export const raftServer = (
   // This server would keep the members in its log, but an added one would count the majorities of the new list.
   const fixed = withSafetyParameters(superseding, () => settings.changes === 0 ? { members: setOf(members) } : {})
   const batching = withBatchSize(fixed, { bytes: settings.batchBytes, option: "limits.batchBytes" })
-  const knowsAliases = definition.profile !== undefined || definition.idempotentChanges !== undefined
   return withSettings(
-    withAliases(withTimerRules(batching, timerRulesOf(lease)), knowsAliases, "change", CHANGE_ALIASES),
+    withTimerRules(batching, timerRulesOf(lease)),
     { ...resolved, features: settings.isRead === undefined ? [] : ["reads"] },
     (earlier): AnyProcess => raftServer({ ...definition, ...earlier }),
   )

@@ -13,6 +13,7 @@ import {
 } from "../../model/shipped-rules.ts"
 import type { Processes } from "../blueprint.ts"
 import { earlierProcess, isUnchanged, optionsIn } from "../process/earlier-process.ts"
+import type { AnyProcess } from "../process/process.ts"
 import { type CorrectedStep, CORRECTIONS, type Feature } from "../rules/corrections.ts"
 import { COSTLY_RULES } from "../rules/rule-table.ts"
 import { type Constructor, type ProcessSettings, rowsOf } from "../rules/settings.ts"
@@ -62,6 +63,9 @@ export interface EarlierProcesses extends Omit<EarlierSettings<unknown>, "applyT
 const disablesSafeguard = ({ of }: ProcessSettings, options: object = {}): boolean =>
   rowsOf(of).some(([option, { isSafeguard }]) => isSafeguard && option in options)
 
+const shippedInputs = ({ origin }: AnyProcess): ReadonlySet<string> =>
+  new Set(Object.keys(origin?.process.inputs ?? {}))
+
 /** The distinct settings that these processes had in earlier releases, newest first. */
 export const earlierProcessesOf = (processes: Processes): ReadonlyArray<EarlierProcesses> => {
   const settings = settingsIn(processes)
@@ -73,13 +77,20 @@ export const earlierProcessesOf = (processes: Processes): ReadonlyArray<EarlierP
       if (seen.has(key)) return []
       seen.add(key)
       const affected = processes.filter((one) => settingsIn([one]).some(optionsFor))
+      const earlier = () => processes.map((one) => ({ ...one, process: earlierProcess(one.process, optionsFor) }))
       return [{
         id: overridesProfile ? `${release} with the default profile` : release,
         release,
         overridesProfile,
         isUnsafe: settings.some((one) => disablesSafeguard(one, optionsFor(one))),
         isExact: affected.every(({ process }) => isUnchanged(process)),
-        processes: () => processes.map((one) => ({ ...one, process: earlierProcess(one.process, optionsFor) })),
+        processes: earlier,
+        addedActions: () =>
+          earlier().flatMap(({ name, process }, at) =>
+            [...shippedInputs(processes[at].process).difference(shippedInputs(process))].map((input) =>
+              `${name}.${input}`
+            )
+          ),
       }]
     })
   )

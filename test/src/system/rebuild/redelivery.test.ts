@@ -159,7 +159,6 @@ describe("Raft under unbounded duplication", () => {
     expect(report).toMatchObject({ verdict: "holds", distinct: 2_524 })
   })
 
-  // This model also omits the inputs `addServer` and `removeServer`.
   const changing = modelWith({ changes: "unbounded" })
   const timeout = (timer: string) => ({ action: "timeout", parameters: { timer: { process: "s1", timer } } })
   const delivery = (message: object) => ({ action: "deliver", parameters: { envelope: { message } } })
@@ -173,7 +172,7 @@ describe("Raft under unbounded duplication", () => {
     expect(new Oracle(model).judge(events).verdict).toBe("consistent")
   })
 
-  it("validates a trace with an omitted input", () => {
+  it("validates a trace with an idempotent change", () => {
     const events = [...elected, { action: "s1.addServer", parameters: { server: "s2" } }]
     expect(new Oracle(changing).judge(events).verdict).toBe("consistent")
   })
