@@ -70,7 +70,7 @@ const copy = (value: object, part: (value: unknown) => unknown): object => {
   if (value instanceof Map) {
     const entries = new Map()
     for (const [key, item] of value) entries.set(part(key), part(item))
-    forbid(entries, ["set", "delete", "clear"])
+    forbid(entries, ["set", "delete", "clear", "getOrInsert", "getOrInsertComputed"])
     return entries
   }
   if (value instanceof Date) {

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { Chunk } from "effect"
 import { isPlain } from "./plain.ts"
 
 /** Whether a value is `-0` or has no prototype, and the same for those of its parts that contain such a value. */
@@ -16,7 +17,8 @@ const MARKED = "~"
 export const marksOf = (value: unknown): Marks | undefined => {
   if (typeof value !== "object" || value === null) return Object.is(value, -0) ? [true, {}] : undefined
   if (ArrayBuffer.isView(value)) return undefined
-  if (value instanceof Map || value instanceof Set) return marksOf([...value])
+  // The fields of a `Chunk` form a cycle.
+  if (value instanceof Map || value instanceof Set || Chunk.isChunk(value)) return marksOf([...value])
   const parts: Array<readonly [string, Marks]> = []
   for (const key of Object.keys(value)) {
     const marks = marksOf(Reflect.get(value, key))
@@ -32,6 +34,7 @@ const restore = (value: unknown, marks: Marks): any => {
   if (typeof value !== "object" || value === null) return isMarked && value === 0 ? -0 : value
   if (value instanceof Map) return new Map(restore([...value], marks))
   if (value instanceof Set) return new Set(restore([...value], marks))
+  if (Chunk.isChunk(value)) return Chunk.fromIterable(restore([...value], marks))
   for (const [key, inner] of Object.entries(parts)) {
     if (Object.hasOwn(value, key)) Reflect.set(value, key, restore(Reflect.get(value, key), inner))
   }

@@ -6,7 +6,7 @@
  */
 import { UnencodableValue } from "../errors.ts"
 import { encode } from "./encoding.ts"
-import { knownInstances, plainOf } from "./instance.ts"
+import { type InstanceConverter, knownInstances, plainOf } from "./instance.ts"
 import { isPlain } from "./plain.ts"
 
 /** Like `isSameValue`, but keys, set members and map entries must also be in the same order. */
@@ -54,18 +54,28 @@ export const unchanged: Arrangement = (entries) => entries
  *
  * @param copies - the copies so far, by their originals, so that two references to one part remain aliases.
  */
-export const rearranged = (root: unknown, arrange: Arrangement, copies: Map<object, unknown>): unknown => {
+export const rearranged = (
+  root: unknown,
+  arrange: Arrangement,
+  copies: Map<object, unknown>,
+  instances: InstanceConverter = knownInstances,
+): unknown => {
   const copy = (value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value
     let copied = copies.get(value)
-    if (copied === undefined) copies.set(value, copied = rebuilt(value, arrange, copy))
+    if (copied === undefined) copies.set(value, copied = rebuilt(value, arrange, copy, instances))
     return copied
   }
   return copy(root)
 }
 
 /** A container with copies of its parts. */
-export const rebuilt = (value: object, arrange: Arrangement, copy: (part: unknown) => unknown): unknown => {
+export const rebuilt = (
+  value: object,
+  arrange: Arrangement,
+  copy: (part: unknown) => unknown,
+  instances: InstanceConverter = knownInstances,
+): unknown => {
   if (Array.isArray(value)) return value.map(copy)
   if (isPlain(value)) {
     // Without a prototype, `__proto__` is an ordinary key. `Object.fromEntries` would be several times slower.
@@ -78,7 +88,7 @@ export const rebuilt = (value: object, arrange: Arrangement, copy: (part: unknow
   if (value instanceof Map) return new Map(arrange([...value]).map(([key, item]) => [copy(key), copy(item)]))
   if (value instanceof Date) return new Date(value)
   try {
-    const { plain, revive } = knownInstances(value)
+    const { plain, revive } = instances(value)
     return revive(copy(plain))
   } catch (error) {
     if (error instanceof UnencodableValue) return value

@@ -8,7 +8,9 @@
  *
  * @module
  */
+import { Cause, Option, Result, Schema } from "effect"
 import { invalid } from "../../model/validation/definition.ts"
+import { contentsOf as hiddenContentsOf } from "../../model/values/contents.ts"
 import { isObject, isPlain } from "../../model/values/plain.ts"
 import { handlerName } from "../../system/process/discarded-commands.ts"
 import type { AnyProcess, Event, LocalState } from "../../system/process/process.ts"
@@ -24,7 +26,16 @@ interface Contents {
   readonly restore: () => void
 }
 
-/** Other classes are not listed, since an immutable one may fill a cache when it is read. */
+/** The keys of the fields that hold an object's data. An instance of another class may fill a cache when it is read. */
+const dataKeysOf = (value: object): ReadonlyArray<string> | undefined => {
+  if (isPlain(value) || Option.isOption(value) || Result.isResult(value) || Cause.isReason(value)) {
+    return Object.keys(value)
+  }
+  const { constructor } = value
+  if (!Schema.isSchema(constructor) || !("fields" in constructor)) return undefined
+  return Object.keys(constructor.fields as object).filter((key) => Object.hasOwn(value, key))
+}
+
 const contentsOf = (value: object): Contents | undefined => {
   if (Array.isArray(value)) {
     const values = value.slice()
@@ -58,13 +69,14 @@ const contentsOf = (value: object): Contents | undefined => {
     const values = Array.from(value)
     return { values, restore: () => value.set(values) }
   }
-  if (!isPlain(value)) return undefined
+  const keys = dataKeysOf(value)
+  if (keys === undefined) return undefined
   // A derived field may be expensive, so no getter is called.
-  const properties = Object.keys(value).map((key) => [key, Object.getOwnPropertyDescriptor(value, key)!] as const)
+  const properties = keys.map((key) => [key, Object.getOwnPropertyDescriptor(value, key)!] as const)
   const values: Array<unknown> = []
   for (const [key, property] of properties) values.push(key, property.value)
   const restore = (): void => {
-    for (const key of Object.keys(value)) Reflect.deleteProperty(value, key)
+    for (const key of dataKeysOf(value)!) Reflect.deleteProperty(value, key)
     for (const [key, property] of properties) Object.defineProperty(value, key, property)
   }
   return { values, restore }
@@ -77,7 +89,12 @@ const containersOf = (state: LocalState): readonly [containers: ReadonlyMap<obje
   let size = 0
   for (const container of reached) {
     const contents = contentsOf(container)
-    if (contents === undefined) continue
+    if (contents === undefined) {
+      // A `Chunk`, a `HashMap` and the like cannot change, but their elements can.
+      const data = hiddenContentsOf(container)?.data
+      if (isObject(data)) reached.add(data)
+      continue
+    }
     containers.set(container, contents)
     size += contents.values.length
     if (size > MAX_VALUES) break

@@ -1,8 +1,11 @@
-import { Effect, Schema } from "effect"
+import { Chunk, Effect, HashMap, Option, Result, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { machine, named, system, unordered } from "../../../src/index.ts"
 import { collectedLog } from "./logged.ts"
 import { running, simulated, until } from "./simulated.ts"
+
+const Lease = Schema.Struct({ renewals: Schema.Int })
+class Held extends Schema.Class<Held>("Held")({ lease: Lease, term: Schema.Int }) {}
 
 const initialOf = (size: number) => ({
   count: 0,
@@ -12,6 +15,11 @@ const initialOf = (size: number) => ({
   locks: new Map([["door", { holder: "p1" }]]),
   since: new Date(0),
   bytes: Uint8Array.of(1),
+  option: Option.some({ renewals: 0 }),
+  result: Result.succeed({ renewals: 0 }),
+  chunk: Chunk.make({ renewals: 0 }, { renewals: 0 }),
+  hashed: HashMap.make(["door", { renewals: 0 }]),
+  held: new Held({ lease: { renewals: 0 }, term: 0 }),
   other: Array.from({ length: size }, () => 0),
 })
 
@@ -26,6 +34,11 @@ const changing = (change: (state: any) => unknown, size = 0) => {
       locks: Schema.ReadonlyMap(Schema.String, Schema.Struct({ holder: Schema.String })),
       since: Schema.Date,
       bytes: Schema.Uint8Array,
+      option: Schema.Option(Lease),
+      result: Schema.Result(Lease, Schema.String),
+      chunk: Schema.Chunk(Lease),
+      hashed: Schema.HashMap(Schema.String, Lease),
+      held: Held,
       other: Schema.Array(Schema.Int),
     },
     messages: Schema.TaggedStruct("Change", {}),
@@ -60,6 +73,14 @@ describe("a handler that changes its state in place", () => {
     ["a Set", (state) => state.votes.add("p2")],
     ["a Map", (state) => state.locks.delete("door")],
     ["a value in a Map", (state) => state.locks.get("door").holder = "p2"],
+    ["a default in a Map", (state) => state.locks.getOrInsert("gate", { holder: "p2" })],
+    ["a value in an Option", (state) => state.option.value.renewals++],
+    ["the value of an Option", (state) => state.option.value = { renewals: 1 }],
+    ["a value in a Result", (state) => state.result.success.renewals++],
+    ["a value in a Chunk", (state) => Chunk.getUnsafe<any>(state.chunk, 1).renewals++],
+    ["a value in a HashMap", (state) => HashMap.getUnsafe<string, any>(state.hashed, "door").renewals++],
+    ["a field of a class", (state) => state.held.term++],
+    ["a value in a class", (state) => state.held.lease.renewals++],
     ["a Date", (state) => state.since.setTime(1)],
     ["bytes", (state) => state.bytes.fill(2)],
   ])("fails its input, and has no effect: %s", (_, change) =>

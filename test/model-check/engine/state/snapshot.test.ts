@@ -21,6 +21,8 @@ it("freezes plain data at any depth, sets, maps and dates too", () => {
     () => value.set.clear(),
     () => [...value.set][0]?.push(2),
     () => value.map.set("b", { n: 2 }),
+    () => value.map.getOrInsert("b", { n: 2 }),
+    () => value.map.getOrInsertComputed("b", () => ({ n: 2 })),
     () => value.map.delete("a"),
     () => value.map.clear(),
     () => Object.assign(value.map.get("a") as object, { n: 2 }),
