@@ -26,6 +26,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The variables of {@link failingFast}.
@@ -93,6 +94,7 @@ export const failingFast = <S extends Membership, C>(
     "mayFail",
     "ejection",
   ])
+  validateLimits({ inFlight, mayFail })
   /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = given as Balancer<any, unknown> as Balancer<Membership, unknown>
   const names = backends.map(({ name }) => name)

@@ -22,6 +22,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The variables of {@link oldView}.
@@ -88,6 +89,7 @@ export const oldView = (
     "view",
     "requests",
   ])
+  validateLimits({ requests })
   const names = backends.map(({ name }) => name)
   const request = { key: "k", candidates: backends }
   const language: Language<OldViewVariables> = variables({

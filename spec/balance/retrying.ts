@@ -18,6 +18,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The variables of {@link retrying}.
@@ -80,6 +81,7 @@ export const retrying = (
     "cancels",
     "mayRetry",
   ])
+  validateLimits({ retries })
   const language: Language<RetryingVariables> = variables({ atWork: record(clients, Schema.Int) })
   const { action, always, model, step } = language
   type Work = { readonly [client: string]: number }

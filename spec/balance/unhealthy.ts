@@ -30,6 +30,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /** A backend's last result, and its number of consecutive occurrences, capped at a threshold. */
 const Streak = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })
@@ -146,6 +147,7 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
     ],
   )
   const { backends, check, ejection, failures, fall, inFlight, panic, rise } = definition
+  validateLimits({ inFlight, fall, rise, failures, percent: definition.percent })
   /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = definition.balancer as Balancer<any, unknown> as Balancer<Membership, unknown>
   const names = backends.map(({ name }) => name)

@@ -35,6 +35,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 
 /**
  * A log entry: the term of the leader that appended it, and the new configuration, if it is a membership change.
@@ -120,6 +121,7 @@ export const Raft = (
     "entries",
     "changes",
   ])
+  for (const [name, size] of Object.entries({ members, terms, entries })) wholeNumber(name, size)
   const Server = names("s", servers)
   const Term = range(1, terms)
   const Majority = range(1, servers).flatMap((size) => subsets(Server, size))

@@ -27,6 +27,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 
 type Process = "leader" | `p${number}`
 
@@ -65,6 +66,7 @@ export const Huang = (
   constants: { readonly processes: number; readonly parts: number },
 ): Model<Huang> => {
   const { parts, processes } = knownOptions("Huang", constants, ["processes", "parts"])
+  wholeNumber("parts", parts)
   const others = names("p", processes)
   const P: ReadonlyArray<Process> = ["leader", ...others]
   // One extra halving is needed to represent the weights that violate the constraint.

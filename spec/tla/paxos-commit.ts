@@ -34,6 +34,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { RmState, TCommit } from "./transaction-commit.ts"
 import { Abort, Commit } from "./two-phase.ts"
 
@@ -134,6 +135,7 @@ export const PaxosCommit = (constants: {
   readonly ballots: number
 }): Model<PaxosCommit> => {
   const { acceptors, ballots, rms } = knownOptions("PaxosCommit", constants, ["rms", "acceptors", "ballots"])
+  wholeNumber("ballots", ballots)
   const RM = names("rm", rms)
   const Acceptor = names("a", acceptors)
   const Majority = majorities(Acceptor)

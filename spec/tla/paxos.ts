@@ -30,6 +30,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { type AcceptorQuorum, type ConsensusConstants, showsSafeAt, Voting } from "./voting.ts"
 
 const AcceptorName = Schema.TemplateLiteral(["a", Schema.Number])
@@ -138,6 +139,7 @@ export const Paxos = (
   quorums?: ReadonlyArray<AcceptorQuorum>,
 ): Model<Paxos> => {
   const { acceptors, ballots, values } = knownOptions("Paxos", constants, ["acceptors", "values", "ballots"])
+  wholeNumber("ballots", ballots)
   const Acceptor = names("a", acceptors)
   const Value = names("v", values)
   const Ballot = range(0, ballots - 1)

@@ -33,6 +33,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 type Server = `n${number}`
 type Value = `v${number}`
@@ -107,6 +108,7 @@ export const StandardRaft = (constants: {
     "elections",
     "restarts",
   ])
+  validateLimits({ elections, restarts })
   const Server = names("n", servers)
   const Value = names("v", values)
   const { action, always, each, model } = variables({

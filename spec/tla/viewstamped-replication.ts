@@ -30,6 +30,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 type Value = `v${number}`
 type Numbers = RecordOf<number, Schema.Schema<number>>
@@ -121,6 +122,7 @@ export const VR_INC_RESEND = (
     "values",
     "startViewOnTimerLimit",
   ])
+  validateLimits({ startViewOnTimerLimit })
   const Replicas = range(1, replicas)
   const Values = names("v", values)
   const minority = Math.floor(replicas / 2)

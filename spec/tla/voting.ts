@@ -27,6 +27,7 @@ import {
   variables,
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { Consensus } from "./consensus.ts"
 
 /**
@@ -155,6 +156,7 @@ export const Voting = (
   quorums?: ReadonlyArray<AcceptorQuorum>,
 ): Model<Voting> => {
   const { acceptors, ballots, values } = knownOptions("Voting", constants, ["acceptors", "values", "ballots"])
+  wholeNumber("ballots", ballots)
   const Acceptor = names("a", acceptors)
   const Value = names("v", values)
   const Ballot = range(0, ballots - 1)

@@ -31,6 +31,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import type { Backend, Balancer, RoutedRequest } from "./balancer.ts"
 import { balancer } from "./built-in.ts"
 
@@ -120,8 +121,9 @@ const withRound = (state: State, { candidates }: RoutedRequest): State =>
  * one.choose(one.start(request.candidates), request, null).state.length // => 3
  * ```
  */
-export const haproxyRounds = (scale: number): Balancer<State, null> =>
-  balancer<State>({
+export const haproxyRounds = (scale: number): Balancer<State, null> => {
+  wholeNumber("scale", scale, 1)
+  return balancer<State>({
     name: "HAProxy's round robin",
     state: HaproxyRoundRobinState,
     /** Put all members in `over`, so that the first request starts a round. */
@@ -180,6 +182,7 @@ export const haproxyRounds = (scale: number): Balancer<State, null> =>
       }
     },
   })
+}
 
 /**
  * HAProxy's round robin.

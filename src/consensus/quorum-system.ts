@@ -25,6 +25,7 @@
 import { Data } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { subsets } from "../model/variables/domain.ts"
 
 /**
@@ -139,6 +140,8 @@ export const flexible = (
   },
 ): QuorumSystem => {
   const { phase1, phase2 } = knownOptions("flexible", options, ["phase1", "phase2"])
+  wholeNumber("phase1", phase1)
+  wholeNumber("phase2", phase2)
   return quorumSystem({ members, phase1: subsets(members, phase1), phase2: subsets(members, phase2) })
 }
 

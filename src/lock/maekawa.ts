@@ -48,6 +48,7 @@
 import { Data, Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
@@ -119,6 +120,7 @@ const inOrder = (requests: ReadonlyArray<MaekawaRequest>): ReadonlyArray<Maekawa
  * ```
  */
 export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) => {
+  wholeNumber("entries", entries)
   const node = machine({
     volatile: {
       /** Its own view of the lock. */

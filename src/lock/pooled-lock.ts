@@ -48,6 +48,7 @@
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
@@ -240,6 +241,7 @@ export const pooledDatabase = (
  * ```
  */
 export const pooledClient = (database: string, entries: number) => {
+  wholeNumber("entries", entries)
   const { due, input, next, process, send } = machine({
     volatile: {
       /** Its own view of the lock. */

@@ -53,6 +53,7 @@
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Detector, DetectorKind } from "../system/environment/detector.ts"
@@ -278,6 +279,7 @@ export const queueClient = (
   },
 ) => {
   const { entries, identifies } = knownOptions("queueClient", options, ["entries", "identifies", "closesOldSession"])
+  wholeNumber("entries", entries)
   const settings = resolveSettings("queueClient", options)
   const client = machine({
     volatile: {

@@ -43,6 +43,7 @@
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
@@ -86,6 +87,7 @@ export const RicartAgrawalaMessage = Schema.TaggedUnion({
  * ```
  */
 export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, entries: number) => {
+  wholeNumber("entries", entries)
   const node = machine({
     volatile: {
       /** Its own view of the lock. */

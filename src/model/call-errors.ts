@@ -6,6 +6,7 @@
 import { Data } from "effect"
 import { CHOICE_ADVICE, describeCall, type FailedCall, type Located, type ModelCall } from "./model-call.ts"
 import type { Trace } from "./trace.ts"
+import { describeResult } from "./validation/property-form.ts"
 import { show } from "./values/show.ts"
 
 /**
@@ -134,14 +135,13 @@ export class MissingVariable extends Data.TaggedError("MissingVariable")<{
 }
 
 /**
- * A property or a constraint returned a value that is not a boolean.
+ * A property or a constraint returned a value that is not a boolean, or used a liveness property as one.
  *
  * @category Errors
  */
 export class NotBoolean extends Data.TaggedError("NotBoolean")<FailedCall & { readonly value: unknown }> {
   override get message(): string {
-    const does = this.value instanceof Promise ? "is async" : `returns ${show(this.value)}`
-    return `${describeCall(this.asked)} ${does}; it must return true or false, synchronously`
+    return `${describeCall(this.asked)} ${describeResult(this.value)}`
   }
 }
 

@@ -22,6 +22,7 @@ import type { FairGroups } from "./properties/fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.ts"
 import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./properties/property.ts"
 import { invalid, withKnownKeys } from "./validation/definition.ts"
+import { rejectNested } from "./validation/predicates.ts"
 import { show } from "./values/show.ts"
 import type {
   ElementOf,
@@ -351,7 +352,12 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
 
 type Run = (state: AnyState, args: any) => any
 
-const parameterised = <F>(first: DependentParameters | F, second: F | undefined): readonly [DependentParameters, F] => {
+const parameterised = <F>(
+  constructor: string,
+  first: DependentParameters | F,
+  second: F | undefined,
+): readonly [DependentParameters, F] => {
+  rejectNested(constructor, second === undefined ? [first] : [first, second])
   const [parameters, run] = second === undefined ? [{}, first as F] : [first as DependentParameters, second]
   if (typeof run !== "function") {
     throw invalid("an action or a property is missing its function; pass a function of the state")
@@ -389,7 +395,7 @@ const parameterised = <F>(first: DependentParameters | F, second: F | undefined)
  */
 export const variables = <const V extends Variables>(variables: V): Language<V> => ({
   action: (first: DependentParameters | Run, second?: Run): Action<V> => {
-    const [parameters, run] = parameterised(first, second)
+    const [parameters, run] = parameterised("action", first, second)
     return { parameters, run }
   },
   sequence: (...updates: ReadonlyArray<unknown>): Sequence<V> => sequenceOf(updates as ReadonlyArray<Sequence<V>>),
@@ -398,19 +404,20 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
     return { kind: "each", variable: String(variable), keys, pattern }
   },
   always: (first: DependentParameters | Run, second?: Run): Always => {
-    const [parameters, holds] = parameterised(first, second)
+    const [parameters, holds] = parameterised("always", first, second)
     return { kind: "always", about: "states", sought: "counterexample", parameters, holds }
   },
   step: (first: DependentParameters | Step["holds"], second?: Step["holds"]): Step => {
-    const [parameters, holds] = parameterised(first, second)
+    const [parameters, holds] = parameterised("step", first, second)
     return { kind: "step", about: "steps", sought: "counterexample", parameters, holds }
   },
   reachable: (first: DependentParameters | Run, second?: Run): Reachable => {
-    const [parameters, holds] = parameterised(first, second)
+    const [parameters, holds] = parameterised("reachable", first, second)
     return { kind: "reachable", about: "states", sought: "example", parameters, holds }
   },
   ...livenessLanguage<V>(),
   deadlockFree: (mayEnd = () => false, { faults = "stuck", stutters = "stuck" } = {}): DeadlockFree => {
+    rejectNested("deadlockFree", [mayEnd])
     for (const [name, given] of Object.entries({ faults, stutters })) {
       if (given === "stuck" || given === "allowed") continue
       throw invalid(`the option ${name} is ${show(given)}; expected "stuck" or "allowed"`)

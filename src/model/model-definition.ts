@@ -5,10 +5,12 @@
  */
 import type { Actions } from "./actions/action.ts"
 import { validateParameters } from "./actions/parameter.ts"
-import type { Model, Properties, Property } from "./model.ts"
+import type { Model, Properties } from "./model.ts"
 import { type FairGroups, validateGroups } from "./properties/fair-group.ts"
 import { symmetricIn } from "./reduction/symmetric.ts"
 import { invalid, isRecord, ModelTypeId, withKnownKeys } from "./validation/definition.ts"
+import { rejectNested } from "./validation/predicates.ts"
+import { isProperty } from "./validation/property-form.ts"
 import { show } from "./values/show.ts"
 import type { Initial, Variables } from "./variables/variable.ts"
 
@@ -21,24 +23,6 @@ interface Definition<V extends Variables> extends Pick<Model<V>, "name" | "miles
 }
 
 const KEYS = ["name", "initial", "actions", "properties", "milestones", "remarks", "constraint", "fairness"] as const
-
-/** The functions that each form of property must have. */
-const FUNCTIONS: { readonly [about in Property["about"]]: ReadonlyArray<string> } = {
-  states: ["holds"],
-  steps: ["holds"],
-  ends: ["mayEnd"],
-  behaviours: [],
-  cycles: ["holds"],
-  graph: ["follow"],
-}
-
-/** Tests for a property structurally, since users may write one as an object literal. */
-const isProperty = (given: unknown): boolean => {
-  const parts: { readonly [part: string]: unknown } = Object(given)
-  return Object.hasOwn(FUNCTIONS, String(parts["about"])) &&
-    (parts["sought"] === "counterexample" || parts["sought"] === "example") &&
-    FUNCTIONS[parts["about"] as Property["about"]].every((name) => typeof parts[name] === "function")
-}
 
 const isIterable = <A>(value: unknown): value is Iterable<A> => Symbol.iterator in Object(value)
 
@@ -76,6 +60,7 @@ export const modelOf = <V extends Variables>(variables: V, definition: Definitio
   const { actions, constraint, fairness, initial, milestones = [], name, properties = {}, remarks = [] } = definition
   validate(name, actions, properties)
   if (fairness !== undefined) validateGroups(name, actions, fairness)
+  rejectNested("constraint", [constraint])
   if (constraint !== undefined && typeof constraint !== "function") {
     throw invalid(`the constraint of the model ${name} is ${show(constraint)}; expected a function of the state`)
   }

@@ -5,6 +5,7 @@
  */
 import { Effect, Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import { survivingDataLoss } from "../system/process/data-loss.ts"
 import { reportingLargeResults } from "../system/process/large-result.ts"
@@ -118,6 +119,7 @@ export const serviceClient = (
       ["operations", "requests", "maxSessions", "view", "serverFor", "needsSession", "views", "replicas"],
     )
   const expires = maxSessions !== undefined
+  if (expires) wholeNumber("maxSessions", maxSessions, 1)
   const session = clientSession({ maxOperations: atMost("requests", requests), expires, needsSession })
   const constructors = client(first)
   const { broadcast, input, next, process, reply, send } = constructors

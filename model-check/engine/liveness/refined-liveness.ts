@@ -10,6 +10,7 @@ import type { Refines } from "../../../src/model/model.ts"
 import type { Liveness } from "../../../src/model/properties/liveness.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { show } from "../../../src/model/values/show.ts"
+import { truthOf } from "../check/predicates.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { bind } from "../step/bindings.ts"
@@ -115,8 +116,14 @@ export class RefinedLiveness {
       const guarantees: Array<AbstractGuarantee> = []
       bind(layout, `property ${name}`, property.parameters, (parameters) => {
         const isTrue = (of: Liveness["holds"]) => {
-          const results = states.map((state) => this.#evaluate(state, name, (s) => of(s, parameters)))
-          return (state: number) => results[state] === true
+          const results = states.map((state) =>
+            truthOf(
+              { kind: "property", name, parameters },
+              () => this.#evaluate(state, name, (s) => of(s, parameters)),
+              () => ({ steps: [] }),
+            )
+          )
+          return (state: number) => results[state]
         }
         guarantees.push({
           description: formatCall(name, parameters),

@@ -6,6 +6,7 @@
  */
 import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { isTrue } from "../../../src/model/validation/predicates.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { valuesOf } from "../../../src/model/variables/domain-values.ts"
 import { snapshot } from "../state/snapshot.ts"
@@ -107,7 +108,10 @@ export class DrawingScheduler {
       return false
     }
     direct.start(this.start = random.below(initial.length))
-    while (direct.violated === undefined && direct.path.length < depth && constraint(direct.state.view)) {
+    while (
+      direct.violated === undefined && direct.path.length < depth &&
+      isTrue("the constraint", constraint(direct.state.view))
+    ) {
       if (!moves()) return
     }
   }

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { validateLimits } from "../../model/validation/whole-number.ts"
 import { withGrowingTimers } from "../../system/process/growing-timers.ts"
 import { ignore } from "../../system/process/process.ts"
 import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
@@ -47,6 +48,7 @@ export const paxosCommitLeader = (
   self: string,
   ballots: number = Infinity,
 ) => {
+  validateLimits({ ballots })
   const { acceptors, leaders, participants } = knownOptions("paxosCommitLeader", roles, [
     "leaders",
     "acceptors",

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { validateLimits } from "../../model/validation/whole-number.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { withEnding } from "../../system/process/ending.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
@@ -42,6 +43,7 @@ export const paxosCommitParticipant = (
   self: string,
   maxDecisionRequests: Budget = Infinity,
 ) => {
+  validateLimits({ maxDecisionRequests })
   const { acceptors, leaders } = knownOptions("paxosCommitParticipant", roles, ["leaders", "acceptors", "participants"])
   const first = leaders[0]
   const participant = machine({

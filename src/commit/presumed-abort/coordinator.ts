@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { validateLimits } from "../../model/validation/whole-number.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { withEnding } from "../../system/process/ending.ts"
 import { ignore } from "../../system/process/process.ts"
@@ -45,6 +46,7 @@ export const presumedAbortCoordinator = (
   participants: ReadonlyArray<string>,
   maxAnnouncements: Budget = "unbounded",
 ) => {
+  validateLimits({ maxAnnouncements })
   const coordinator = machine({
     durable: {
       /** The participants that voted yes, and so must acknowledge. */

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { validateLimits } from "../../model/validation/whole-number.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { withEnding } from "../../system/process/ending.ts"
 import { ignore } from "../../system/process/process.ts"
@@ -66,6 +67,7 @@ export type PresumedAbortPhase = typeof PresumedAbortPhase.Type
  * ```
  */
 export const presumedAbortParticipant = (coordinator: string, maxDecisionRequests: Budget = "unbounded") => {
+  validateLimits({ maxDecisionRequests })
   const participant = machine({
     durable: {
       /** Whether it has voted yes. */

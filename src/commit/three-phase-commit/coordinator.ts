@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { validateLimits } from "../../model/validation/whole-number.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
 import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
@@ -44,6 +45,7 @@ export const threePhaseCoordinator = (
   participants: ReadonlyArray<string>,
   maxDecisionRequests: Budget = Infinity,
 ) => {
+  validateLimits({ maxDecisionRequests })
   const coordinator = machine({
     durable: {
       /** The outcome of the transaction. */

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { validateLimits } from "../../model/validation/whole-number.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { withEnding } from "../../system/process/ending.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
@@ -44,6 +45,7 @@ export const threePhaseParticipant = (
   self: string,
   maxDecisionRequests: Budget = Infinity,
 ) => {
+  validateLimits({ maxDecisionRequests })
   const succession = [coordinator, ...participants]
   const rank = succession.indexOf(self)
   const successors = succession.slice(rank + 1)

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withResultTags } from "./result-tags.ts"
 
@@ -67,7 +68,7 @@ export const countingSemaphore = (
   withResultTags(
     { operations: SemaphoreOperation.cases, results: SemaphoreResult.cases },
     {
-      initial: permits,
+      initial: wholeNumber("permits", permits),
       step: (left, operation, answer) => {
         if (operation._tag === "Release") {
           return left + operation.permits <= permits ? [left + operation.permits] : []

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { andThen, type AnyProcess, ignore } from "../../system/process/process.ts"
 import { anyOf, withSafetyParameters } from "../../system/process/safety-parameters.ts"
@@ -55,6 +56,7 @@ export const redlockClient = (
   /** @internal */
   earlierRules: { readonly derivesTimeout?: boolean } = {},
 ) => {
+  wholeNumber("quorum", quorum)
   wholeTicks("the term of a lease", term, 1)
   const share = term / (2 * Math.max(1, nodes.length))
   const settings = resolveSettings("redlockClient", earlierRules)

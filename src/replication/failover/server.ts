@@ -5,6 +5,7 @@
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { overriding } from "../../system/composition/overriding.ts"
 import { withForcedReceipts } from "../../system/process/forced-receipts.ts"
 import { withProbes } from "../../system/process/probes.ts"
@@ -85,6 +86,10 @@ export const failoverServer = (
   )
   const settings = resolveSettings("failoverServer", definition)
   const { rules } = settings
+  if (heartbeat !== undefined) {
+    wholeNumber("heartbeat.period", heartbeat.period)
+    wholeNumber("heartbeat.timeout", heartbeat.timeout)
+  }
   const others = servers.filter((name) => name !== self)
   const server = serverMachine(heartbeat === undefined ? others : [...others, "beat"])
   const primaryBackup = primaryBackupHandlers({

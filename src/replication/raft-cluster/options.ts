@@ -6,6 +6,7 @@
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { show } from "../../model/values/show.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
@@ -78,7 +79,7 @@ export interface RaftOptions extends SessionLimit, SessionRules {
   readonly changes?: Budget
   /**
    * Whether `changes` also enables the idempotent inputs `addServer` and `removeServer`. Default: true with the profile
-   * `full`. Unless this option or the profile is explicit, only deployments and their traces have them.
+   * `full`.
    */
   readonly idempotentChanges?: boolean
   /**
@@ -200,9 +201,9 @@ export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">,
     reportsHighestSequence: rules.reportsHighestSequence,
     leaderHints: options.leaderHints === true,
     isRead: reads?.isRead,
-    lease: reads?.lease ?? 0,
-    heartbeat,
-    election,
+    lease: wholeNumber("reads.lease", reads?.lease ?? 0),
+    heartbeat: wholeNumber("timing.heartbeat", heartbeat),
+    election: wholeNumber("timing.election", election),
     jitter: wholeTicks("the jitter of the election timeout", jitter, 0),
     compactsOnDemand: takesSnapshots === true,
     batchEntries: integer("batchEntries", batchEntries, 1),

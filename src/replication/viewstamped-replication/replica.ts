@@ -5,6 +5,7 @@
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
@@ -91,6 +92,11 @@ export const viewstampedReplica = (
   const { chunkedTransfer, reportsHighestSequence, acknowledgedHeartbeats, dataCountsAsHeartbeat } = resolved.rules
   validateReplicas(replicas)
   replicaSet(replicas, [self])
+  if (heartbeats !== undefined) {
+    wholeNumber("heartbeats.period", heartbeats.period)
+    wholeNumber("heartbeats.timeout", heartbeats.timeout)
+    wholeNumber("heartbeats.viewChangeTimeout", heartbeats.viewChangeTimeout ?? 0)
+  }
   const settings: Settings = {
     self,
     replicas,

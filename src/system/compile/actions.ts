@@ -19,6 +19,7 @@ import { fair } from "../../model/properties/fairness.ts"
 import { equivariantGiven, premiseOf } from "../../model/reduction/equivariant.ts"
 import { isMarkedGenerated, markGenerated } from "../../model/reduction/generated.ts"
 import { distinctNames } from "../../model/validation/definition.ts"
+import { isTrue } from "../../model/validation/predicates.ts"
 import type { Blueprint } from "../blueprint.ts"
 import { absenceTest } from "../environment/absence-tests.ts"
 import { BACKLOG, type BacklogArgument, withinBacklog } from "../environment/backlog.ts"
@@ -130,7 +131,7 @@ export class SystemActions {
     if (this.#time.continuesPastHorizon(s)) return "the horizon of the clock"
     const spent = this.#exhaustible.find((name) => {
       const { exhausted } = this.#blueprint.processes.get(name)!
-      return this.#guards.isUp(s, name) && exhausted?.(s.state[name]) === true
+      return this.#guards.isUp(s, name) && isTrue("exhausted", exhausted?.(s.state[name]))
     })
     if (spent !== undefined) return budgetOf(spent)
     // A cycle in which some timer is always overdue takes no time: it is an artefact of timers of 0 ticks.

@@ -27,6 +27,7 @@
  */
 import { Schema } from "effect"
 import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
+import { show } from "../../model/values/show.ts"
 import { type Budget, budget } from "../faults/budget.ts"
 import { type Ticks, ticks, wholeTicks } from "../process/ticks.ts"
 
@@ -95,6 +96,9 @@ export const clock = (definition: Clock): PlannedClock => {
   wholeTicks("the skew of a clock", skew, 0)
   wholeTicks("the option late of a clock", late, 0)
   budget("jumps", jumps.total)
+  for (const by of jumps.by ?? []) {
+    if (!Number.isSafeInteger(by)) throw invalid(`a clock jumps by ${show(by)}; expected a whole number of ticks`)
+  }
   if (skew > 0 && rate !== undefined) {
     throw invalid("a clock has both a skew and a rate; use skew for synchronised clocks, or rate for free-running ones")
   }

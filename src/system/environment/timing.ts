@@ -10,6 +10,7 @@ import type { AnyModel, Assumption, Model } from "../../model/model.ts"
 import { rewrapping } from "../../model/rewrapping.ts"
 import { systemPartsOf, withSystemParts } from "../../model/system-parts.ts"
 import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
+import { isTrue } from "../../model/validation/predicates.ts"
 import { show } from "../../model/values/show.ts"
 import type { State } from "../../model/variables/variable.ts"
 import { BACKLOG, type BacklogArgument } from "./backlog.ts"
@@ -124,7 +125,11 @@ export const timersWhen = <M extends AnyModel>(
       "timersWhen takes a model, a description of the assumption for reports, and a function (state, timer) => boolean",
     )
   }
-  return guarding(model, [description], () => (s, args) => mayFire(s, args.timer) && args) as M
+  return guarding(
+    model,
+    [description],
+    () => (s, args) => isTrue("the condition of timersWhen", mayFire(s, args.timer)) && args,
+  ) as M
 }
 
 /**

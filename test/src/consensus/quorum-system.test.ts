@@ -90,7 +90,8 @@ describe("quorum systems", () => {
     expect(() => majority([])).toThrow(InvalidDefinition)
     expect(() => unanimous([])).toThrow(QuorumsDoNotIntersect)
     expect(() => flexible(["a1"], { phase1: 2, phase2: 1 })).toThrow(InvalidDefinition)
-    expect(() => flexible(["a1"], { phase1: -1, phase2: 1 })).toThrow(QuorumsDoNotIntersect)
+    expect(() => flexible(["a1"], { phase1: 0, phase2: 1 })).toThrow(QuorumsDoNotIntersect)
+    expect(() => flexible(["a1"], { phase1: -1, phase2: 1 })).toThrow("phase1 is -1; expected a non-negative integer")
   })
 
   it("accept any superset of a quorum", async () => {

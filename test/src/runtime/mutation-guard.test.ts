@@ -78,7 +78,7 @@ describe("a handler that changes its state in place", () => {
     ["the value of an Option", (state) => state.option.value = { renewals: 1 }],
     ["a value in a Result", (state) => state.result.success.renewals++],
     ["a value in a Chunk", (state) => Chunk.getUnsafe<any>(state.chunk, 1).renewals++],
-    ["a value in a HashMap", (state) => HashMap.getUnsafe<string, any>(state.hashed, "door").renewals++],
+    ["a value in a HashMap", (state) => [...state.hashed][0][1].renewals++],
     ["a field of a class", (state) => state.held.term++],
     ["a value in a class", (state) => state.held.lease.renewals++],
     ["a Date", (state) => state.since.setTime(1)],

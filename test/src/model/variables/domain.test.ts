@@ -391,7 +391,7 @@ describe("small domains", () => {
     expect(() => range(1, 1e9)).toThrow(
       "the domain of range(1, 1000000000) cannot be enumerated: it has 1000000000 values",
     )
-    expect(() => names("rm", Infinity)).toThrow(DomainNotEnumerable)
+    expect(() => names("rm", 1e9)).toThrow(DomainNotEnumerable)
     expect(() => majorities(names("a", 40))).toThrow(
       "the domain of subsets of 21 of 40 members cannot be enumerated: it has 131282408400 values",
     )
