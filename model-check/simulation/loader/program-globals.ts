@@ -20,7 +20,7 @@ export const heldBy = <A extends object>(environment: Environment, value: A): We
 const added = new Set<PropertyKey>()
 
 /** A program's `globalThis`. A variable that it adds, as in `globalThis.db ??= connect()`, is hidden from other programs. */
-export const globalObjectOf = (environment: Environment): object => {
+export const globalObjectOf = (environment: Environment, ownProcess: NodeJS.Process): object => {
   const variables = heldBy(environment, new Map<PropertyKey, unknown>())
   const own = (): Map<PropertyKey, unknown> => variables.deref() ?? new Map()
   environment.teardown(() => {
@@ -28,7 +28,10 @@ export const globalObjectOf = (environment: Environment): object => {
   })
   return new Proxy(globalThis, {
     has: (target, key) => own().has(key) || (!added.has(key) && key in target),
-    get: (target, key) => own().has(key) || added.has(key) ? own().get(key) : Reflect.get(target, key),
+    get: (target, key) => {
+      if (key === "process") return ownProcess
+      return own().has(key) || added.has(key) ? own().get(key) : Reflect.get(target, key)
+    },
     set: (target, key, value) => {
       if (added.has(key) || !(key in target)) {
         own().set(key, value)

@@ -13,6 +13,9 @@ import type { Controller } from "./controller.ts"
 /** How a process takes the crash of its program. Other actors have no part in it. */
 export type Role = (actor: Actor) => "crashes" | "must run" | undefined
 
+/** The fields of `process` that a started program has to itself. */
+export type Invocation = Pick<NodeJS.Process, "argv" | "env">
+
 const context = new AsyncLocalStorage<Program>()
 const owners = new WeakMap<Actor, Program>()
 
@@ -38,6 +41,8 @@ export class Program {
   listens: ((server: Server) => void) | undefined
   /** Under `world.start`, the name of this instance in traces. */
   name: string | undefined
+  /** Present under `world.start`. */
+  invocation: Invocation | undefined
   readonly #network: Controller
   readonly #roleOf: Role
   readonly #processes = new Set<Actor>()
