@@ -57,6 +57,10 @@ export class MemorySocket {
     socket.setTimeout(timeout)
   }
 
+  get isConnecting(): boolean {
+    return this.#socket.connecting
+  }
+
   establish(): void {
     Object.assign(this.#socket, { connecting: false }).emit("connect")
     this.#socket.emit("ready")

@@ -8,6 +8,7 @@ import { Socket } from "node:net"
 import { outside } from "../base/actor.ts"
 import { Interception } from "../control/interception.ts"
 import { isInMemory } from "../control/network-io.ts"
+import { onReadOf } from "../control/refused-queries.ts"
 import type { Controller } from "../remote/controller.ts"
 
 /** Rewrites the requests of one connection. It runs outside the simulation, one call at a time. */
@@ -31,12 +32,12 @@ const tapped = new WeakSet<Socket>()
 const divert = (socket: Socket, interception: Interception, receive: (bytes: Buffer | null) => void) => {
   const push = socket.push.bind(socket)
   interception.replace(socket, "push", (bytes: Buffer | null) => (receive(bytes), true))
-  // With the option `onread`, which postgres.js uses, data bypasses the stream, in a buffer that is reused.
-  const key = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "kBufferCb")
-  const onRead: Function | undefined = key && Reflect.get(socket, key)
+  const onRead = onReadOf(socket)
   if (!onRead || isInMemory(socket)) return push
-  interception.replace(socket, key!, (size: number, bytes: Uint8Array) => receive(Buffer.from(bytes.subarray(0, size))))
-  return (bytes: Buffer | null): unknown => bytes === null ? push(null) : onRead.call(socket, bytes.length, bytes)
+  const { callback, key } = onRead
+  // The buffer is reused.
+  interception.replace(socket, key, (size: number, bytes: Uint8Array) => receive(Buffer.from(bytes.subarray(0, size))))
+  return (bytes: Buffer | null): unknown => bytes === null ? push(null) : callback.call(socket, bytes.length, bytes)
 }
 
 /** Returns the function that ends the tap. */

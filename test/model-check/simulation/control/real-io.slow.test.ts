@@ -322,3 +322,20 @@ it("closes a file handle that a process has left open, without Node's uncaught e
   await sleep(10)
   expect(errors).toEqual([])
 })
+
+it.each<[string, (server: Loopback) => unknown]>([
+  ["Node's client", ({ port }) => new WebSocket(`ws://127.0.0.1:${port}`)],
+  [
+    "a client that connects as ws does",
+    ({ host, port }) =>
+      request({ host, port, headers: { Upgrade: "websocket" }, createConnection: connect as never }).end(),
+  ],
+])("says that the WebSocket of %s is not simulated", async (_, open) => {
+  await using server = await listening()
+  await escapes(alone(() => open(server)), "WebSockets are not simulated")
+  await escapes((world) => {
+    world.fetch(ok, { origin: server.origin })
+    world.process("a", () => open(server))
+  }, "WebSockets are not simulated")
+  expect(await settled(server)).toEqual(NOTHING)
+})
