@@ -35,8 +35,10 @@ const WARNINGS = {
   deadlock: "PostgreSQL aborted a statement to end a deadlock. That violates no property, since a call may fail and " +
     "be retried. To avoid it, take the locks in the same order everywhere.",
   duplicateEvent: "an event was published twice. That violates no property, since delivery is at least once. If " +
-    "relays compete, let them lock their rows (FOR UPDATE SKIP LOCKED).",
+    "relays compete, let each claim an event before it publishes it.",
 }
+
+const SQL_CLAIM = " In PostgreSQL, select the rows FOR UPDATE SKIP LOCKED."
 
 const messageOf = (error: unknown): string =>
   shortened((isError(error) ? `${error.name}: ${error.message}` : shown(error)).replaceAll(/\s+/g, " "), 160)
@@ -52,10 +54,11 @@ export class Incidents {
     return [...this.#errors.values()].toSorted((one, other) => other.executions - one.executions).slice(0, MAX_ERRORS)
   }
 
-  get warnings(): ReadonlyArray<SimulationWarning> {
+  warnings(hasPostgres: boolean): ReadonlyArray<SimulationWarning> {
     return (["deadlock", "duplicateEvent"] as const).filter((kind) => this.#counts[kind] > 0).map((kind) => ({
       kind,
-      message: `In ${counted(this.#counts[kind], "execution")} without any fault, ${WARNINGS[kind]}`,
+      message: `In ${counted(this.#counts[kind], "execution")} without any fault, ${WARNINGS[kind]}` +
+        (kind === "duplicateEvent" && hasPostgres ? SQL_CLAIM : ""),
     }))
   }
 

@@ -26,11 +26,12 @@ const markOf = (database: string): string => `comment on database ${database} is
 
 const recipesFor = (database: string): Record<string, string> => {
   const mark = JSON.stringify(markOf(database))
+  const psql = `psql -U "\${POSTGRES_USER:-postgres}" postgres -c "$0"`
   const script = "/docker-entrypoint-initdb.d/mark.sql"
   return {
     "As its owner, after each create database, even from a template": markOf(database),
     "Docker Compose, with that statement in mark.sql": `volumes: ["./mark.sql:${script}"]`,
-    "GitHub Actions": `- run: docker exec \${{ job.services.postgres.id }} psql -U postgres -c ${mark}`,
+    "GitHub Actions": `- run: docker exec \${{ job.services.postgres.id }} sh -c '${psql}' ${mark}`,
     Testcontainers: `.withCopyContentToContainer([{ content: ${mark}, target: "${script}" }])`,
   }
 }

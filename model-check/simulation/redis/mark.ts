@@ -28,6 +28,7 @@ export const marksOf = async (wire: Wire): Promise<ReadonlyArray<string>> => {
   const user = `disposable_${database}`
   throw notDisposable(`database ${database} of Redis`, {
     "At the server's start": `redis-server --user ${user}`,
+    "Instead, in its aclfile, if it has one": `user ${user} off`,
     "Until it restarts": `redis-cli acl setuser ${user}`,
     "Docker Compose": `command: redis-server --user ${user}`,
     "GitHub Actions": `- run: docker exec \${{ job.services.redis.id }} redis-cli acl setuser ${user}`,

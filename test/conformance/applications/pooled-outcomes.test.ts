@@ -167,7 +167,7 @@ it("orders a command that serves a blocked one with the readers of that one's ke
     world.process("producer", later(() => producer.rpush("from", 1)))
     world.process("reader", later(async (turn) => outcomes.add(`${turn} ${await reader.llen("to")}`)))
   }, { isolated: true })
-  expect(assumed).toContainEqual(expect.objectContaining({ kind: "pooled" }))
+  expect(assumed).toContainEqual({ kind: "pooled", message: expect.not.stringContaining("now()") })
   expect(outcomes).toEqual(new Set(["1 0", "1 1", "2 0", "2 1"]))
 })
 

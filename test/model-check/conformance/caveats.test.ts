@@ -76,6 +76,7 @@ it.each([...slowRows([[1, undefined]] as const), [2, ["duplicateEvent"]]] as con
       committed: async (db) => Object.keys(await db.all()),
     }, QUICK)
     expect([property, errors, warnings?.map(({ kind }) => kind)]).toEqual([undefined, undefined, kinds])
+    expect(JSON.stringify(warnings ?? [])).not.toContain("SKIP LOCKED")
   },
 )
 

@@ -38,6 +38,18 @@ describe("the kits for nodes", () => {
     await expect(assertConsensus(dictatorship, { timeout: 100 })).rejects.toThrow("is violated")
   })
 
+  it("speak of a leader only in the result's data, since a store may have none", async () => {
+    const { limits, report } = await checkReplicatedStore<any>(
+      {
+        node: ({ disk, peers }) => ({ get: disk.get, set: disk.set, read: peers[0].get, write: peers[0].set }),
+      },
+      { without: ["crash", "partition"], effort: 0.002 },
+    )
+    expect(report).toMatch(/limits:/)
+    expect(report).not.toMatch(/pre-vote|leader/)
+    expect(limits).toContainEqual(expect.stringContaining("pre-vote"))
+  })
+
   it("duplicate requests on demand, and otherwise name that limit", async () => {
     const check = (duplicates: boolean) =>
       assertConsensus(dictatorship, { without: ["crash"], effort: 0.003, duplicates })

@@ -196,6 +196,10 @@ it("names the clocks that it cannot see, if virtual time has passed", async () =
     return () => now() < leaseEnd
   }
   const naming = expect.stringContaining("a Date.now that a module saved")
-  expect(await simulate(waiting(7_200_000))).toMatchObject({ verdict: "holds", limits: [naming], report: naming })
+  expect(await simulate(waiting(7_200_000))).toMatchObject({
+    verdict: "holds",
+    limits: [naming],
+    report: expect.not.stringContaining("Date.now"),
+  })
   expect(await simulate(waiting(0))).not.toHaveProperty("limits")
 })
