@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { arrowText } from "../../model-check/report/diagram/mermaid-text.ts"
+import { stateDiagramText } from "../../model-check/report/diagram/mermaid-text.ts"
 import type { SpaceTime } from "../../model-check/report/diagram/space-time.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { columns } from "../../model-check/report/text/table.ts"
@@ -59,9 +59,9 @@ const stateDiagram = ({ head, rows }: Picture): string => {
   const moves = rows.slice(1).map((row, at) => ({ ...row, arrow: `${states[at]} --> ${states[at + 1]}` }))
   const arrows = Array.from(Map.groupBy(moves, ({ arrow, says }) => arrow + says).values(), (same) => {
     const [{ arrow, says }] = same
-    return `${arrow}: ${arrowText([same.map(({ step }) => `step ${step}`).join(", "), says])}`
+    return `${arrow}: ${stateDiagramText([same.map(({ step }) => `step ${step}`).join(", "), says])}`
   })
-  const names = head.flatMap((name, at) => states.includes(`s${at}`) ? `s${at}: ${arrowText([name])}` : [])
+  const names = head.flatMap((name, at) => states.includes(`s${at}`) ? `s${at}: ${stateDiagramText([name])}` : [])
   const lines = ["direction LR", ...names, `[*] --> ${states[0]}`, ...arrows]
   return fenced("mermaid", ["stateDiagram-v2", ...lines.map((line) => `  ${line}`)].join("\n"))
 }

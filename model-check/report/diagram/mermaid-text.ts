@@ -13,29 +13,20 @@ const coded = (text: string, syntax: RegExp): string =>
 const OUTER = "(?<![\\p{L}\\p{N}])_|_(?![\\p{L}\\p{N}])"
 
 /**
- * Escapes the lines of a transition label in a state diagram, where `direction` is a keyword at any position and `_x_`
- * is italic. Mermaid looks for `$$` formulas after decoding entities, so an invisible word joiner separates the two
- * signs.
+ * Escapes the lines of a label in a state diagram, where `direction` is a keyword at any position and `_x_` is italic.
+ * Mermaid looks for `$$` formulas and for the bullets of a list after decoding entities, so an invisible word joiner
+ * breaks those up.
  */
-export const arrowText = (lines: ReadonlyArray<string>): string =>
+export const stateDiagramText = (lines: ReadonlyArray<string>): string =>
   lines.map((line) =>
     coded(
-      line.replaceAll(/\$(?=\$)/g, "$\u2060"),
+      line.replaceAll(/\$(?=\$)|^[-*](?= )/g, "$&\u2060"),
       new RegExp(`[^\\p{L}\\p{N}_ .,=+()-]|${OUTER}|d(?=irection)`, "gu"),
     )
   ).join("<br/>")
 
 /**
- * Escapes the lines of a state label. In a multi-line label, Mermaid also parses Markdown after decoding entities, so
- * backslashes are needed.
- */
-export const stateText = (lines: ReadonlyArray<string>): string =>
-  arrowText(
-    lines.length === 1 ? lines : lines.map((line) => line.replaceAll(new RegExp(`[\\\\*]|${OUTER}`, "gu"), "\\$&")),
-  )
-
-/**
  * Escapes text in a sequence diagram, including a leading `wrap:` and a colon without a following space, which is
  * syntax after `style`.
  */
-export const sequenceText = (text: string): string => coded(text, /[#;<>%$]|:(?! )|(?<=^(?:no)?wrap):/g)
+export const sequenceText = (text: string): string => coded(text, /[#;<>%$&\\]|:(?! )|(?<=^(?:no)?wrap):/g)

@@ -5,7 +5,7 @@
  */
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { StateGraph } from "../../engine/report.ts"
-import { arrowText, stateText } from "./mermaid-text.ts"
+import { stateDiagramText } from "./mermaid-text.ts"
 import { labelGraph } from "./state-graph.ts"
 
 /**
@@ -36,9 +36,9 @@ export const mermaid = (model: AnyModel, graph: StateGraph): string => {
   const { edges, states } = labelGraph(model, graph)
   return [
     "stateDiagram-v2",
-    ...states.map((lines, index) => `  state "${stateText(lines)}" as s${index}`),
+    ...states.map((lines, index) => `  state "${stateDiagramText(lines)}" as s${index}`),
     ...graph.initial.map((index) => `  [*] --> s${index}`),
-    ...edges.map(({ from, steps, to }) => `  s${from} --> s${to} : ${arrowText(steps)}`),
+    ...edges.map(({ from, steps, to }) => `  s${from} --> s${to} : ${stateDiagramText(steps)}`),
     "",
   ].join("\n")
 }

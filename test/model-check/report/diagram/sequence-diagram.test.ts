@@ -14,7 +14,6 @@ import {
   unordered,
 } from "../../../../src/index.ts"
 import type { PlainState, Trace } from "../../../../src/model/trace.ts"
-import { mermaidParser } from "../../../support/mermaid-parser.ts"
 import { naiveTrace, type TakenStep } from "../../../support/naive-twin.ts"
 import { slow } from "../../../support/slow.ts"
 import { hello, plainHello } from "../../fixtures/hello.ts"
@@ -304,7 +303,7 @@ describe("a sequence diagram", () => {
 })
 
 slow("Mermaid parses the diagram", async () => {
-  const parse = await mermaidParser()
+  const { parse } = (await import("mermaid")).default
   const restarted = [step("a.call"), step("crash", { process: "a" }), step("restart", { process: "a" })]
   for (const [model, steps] of [[hello, everything], [hello, cutShort], [restarting, restarted]] as const) {
     expect(await parse(sequenceDiagram(model, naiveTrace(model, steps)))).toMatchObject({ diagramType: "sequence" })
@@ -312,7 +311,7 @@ slow("Mermaid parses the diagram", async () => {
 })
 
 slow("Mermaid rejects an invalid diagram", async () => {
-  const parse = await mermaidParser()
+  const { parse } = (await import("mermaid")).default
   await expect(parse("sequenceDiagram\n  p0->>: nobody")).rejects.toThrow("Expected a participant id")
 })
 

@@ -2,13 +2,12 @@
 import { Graphviz } from "@hpcc-js/wasm-graphviz"
 import { Schema } from "effect"
 import { Window } from "happy-dom"
-import { fileURLToPath } from "node:url"
+import Mermaid from "mermaid"
 import { expect, it } from "vitest"
 import { dot } from "../../../../model-check/report/diagram/dot.ts"
 import { mermaid } from "../../../../model-check/report/diagram/mermaid.ts"
 import { sequenceDiagram } from "../../../../model-check/report/diagram/sequence-diagram.ts"
 import { type AnyModel, machine, named, system, unordered, variables } from "../../../../src/index.ts"
-import { inChromium } from "../../../support/chromium.ts"
 
 const ODD = [
   ...[
@@ -23,7 +22,21 @@ const ODD = [
     "--",
     "end",
   ],
-  ...["_x_", "__x__", "a_b_c", "*x*", "**b**", "`x`", "- item", "1. one", "# h", "~~x~~", "x --> y : z", ":::cls"],
+  ...[
+    "_x_",
+    "__x__",
+    "a_b_c",
+    "*x*",
+    "**b**",
+    "`x`",
+    "- item",
+    "* item",
+    "1. one",
+    "# h",
+    "~~x~~",
+    "x --> y : z",
+    ":::cls",
+  ],
   ...[
     "%%{init: {}}%%",
     "%% comment",
@@ -96,30 +109,21 @@ const sequence = (() => {
 /** Collapses whitespace and removes zero-width characters. */
 const plain = (text: string): string => text.replaceAll(/[\u200b\u2060]/g, "").replaceAll(/\s+/g, " ").trim()
 
+/** The lines of text in a picture. */
+const linesOf = (svg: string): ReadonlyArray<string> =>
+  [...new (new Window().DOMParser)().parseFromString(svg, "image/svg+xml").querySelectorAll("text")]
+    .flatMap((text) => text.children.length === 0 ? [text] : [...text.children])
+    .map(({ textContent }) => plain(textContent))
+
 it("Mermaid renders every label verbatim", async () => {
-  const drawn = await inChromium(
-    `
-    mermaid.initialize({ startOnLoad: false, maxTextSize: 1e6, maxEdges: 1e4 })
-    const texts = async (id, diagram) => {
-      const { svg } = await mermaid.render(id, diagram)
-      const drawn = document.createElement("div")
-      drawn.innerHTML = svg
-      for (const end of drawn.querySelectorAll("br")) end.replaceWith("\\n")
-      return [...drawn.querySelectorAll("text, foreignObject")].flatMap((text) => text.textContent.split("\\n"))
-    }
-    return [await texts("a", ${JSON.stringify(mermaid(odd, graph))}), await texts("b", ${JSON.stringify(sequence)})]`,
-    [fileURLToPath(new URL("../../../../node_modules/mermaid/dist/mermaid.min.js", import.meta.url))],
-  ) as readonly [ReadonlyArray<string>, ReadonlyArray<string>]
-  const [states, messages] = drawn.map((texts) => texts.map(plain)) as [Array<string>, Array<string>]
+  Mermaid.initialize({ maxTextSize: 1e6, maxEdges: 1e4, markdownAutoWrap: false })
+  const states = linesOf((await Mermaid.render("states", mermaid(odd, graph))).svg)
+  const messages = linesOf((await Mermaid.render("messages", sequence)).svg)
   expect(missing(states)).toEqual([])
   // The participant above and below, its input, and the message.
   expect(ODD.filter((text) => messages.filter((one) => one === text).length < 4)).toEqual([])
 })
 
 it("Graphviz renders every label verbatim", async () => {
-  const svg = (await Graphviz.load()).dot(dot(odd, graph))
-  const { DOMParser } = new Window()
-  const texts = [...new DOMParser().parseFromString(svg, "image/svg+xml").querySelectorAll("text")]
-    .map(({ textContent }) => plain(textContent))
-  expect(missing(texts)).toEqual([])
+  expect(missing(linesOf((await Graphviz.load()).dot(dot(odd, graph))))).toEqual([])
 })
