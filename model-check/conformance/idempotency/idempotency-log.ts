@@ -8,18 +8,29 @@ import { timesDone } from "../../../spec/service/idempotency-key.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import type { World } from "../../simulation/index.ts"
 
+interface LogOptions {
+  readonly isInStore: boolean
+  readonly mayRepeatFrom: number
+  readonly onSuccess: () => void
+  /** Is called if an effect has happened again, but too late to be a violation. */
+  readonly onExcused: () => void
+}
+
 /** The effects and responses of one execution. */
 export class EffectLog {
   /** The time from which an effect may happen again, because the store may have forgotten its key. */
-  mayRepeatFrom = Infinity
+  mayRepeatFrom: number
   readonly #world: World
   readonly #onSuccess: () => void
+  readonly #onExcused: () => void
   readonly #keys: Array<string> = []
   /** Present if the effects are in the subject's store. Then responses are checked only at the end. */
   readonly #responses: Array<{ readonly key: string; readonly receipt: unknown }> | undefined
 
-  constructor(world: World, isInStore: boolean, onSuccess: () => void) {
+  constructor(world: World, { isInStore, mayRepeatFrom, onExcused, onSuccess }: LogOptions) {
+    this.mayRepeatFrom = mayRepeatFrom
     this.#world = world
+    this.#onExcused = onExcused
     this.#onSuccess = onSuccess
     this.#responses = isInStore ? [] : undefined
   }
@@ -32,9 +43,7 @@ export class EffectLog {
   readonly perform = (key: string): string => {
     this.#keys.push(key)
     this.#onSuccess()
-    if (this.timesDone(key) > 1 && this.#world.now < this.mayRepeatFrom) {
-      this.#world.fail("atMostOnce", `the effect for ${shown(key)} happens twice`)
-    }
+    if (this.timesDone(key) > 1) this.#repeated(`the effect for ${shown(key)} happens twice`)
     return this.#receiptOf(key)
   }
 
@@ -53,13 +62,16 @@ export class EffectLog {
 
   /** Checks the receipts that the subject has read from its store. */
   checkReceipts(key: string, receipts: ReadonlyArray<unknown>): void {
-    if (receipts.length > 1) {
-      return this.#world.fail("atMostOnce", `the effect for ${shown(key)} has the receipts ${shown(receipts)}`)
-    }
+    if (receipts.length > 1) return this.#repeated(`the effect for ${shown(key)} has the receipts ${shown(receipts)}`)
     const wrong = this.#responses?.find((response) => response.key === key && response.receipt !== receipts[0])
     if (wrong === undefined) return
     const response = `the request ${shown(key)} returned ${shown(wrong.receipt)}`
     this.#world.fail("sameResponse", `${response}, but its receipts are ${shown(receipts)}`)
+  }
+
+  #repeated(message: string): void {
+    if (this.#world.now < this.mayRepeatFrom) this.#world.fail("atMostOnce", message)
+    else this.#onExcused()
   }
 
   #receiptOf(key: string): string {

@@ -19,6 +19,9 @@ interface Design {
   readonly cleanup?: number
   /** Whether the effect is a write to the store. */
   readonly isInStore?: boolean
+  readonly recovers?: boolean
+  /** Is called with the milliseconds since the first request with the same key. */
+  readonly onRequest?: (age: number) => void
 }
 
 class Orders extends Documents<string> {
@@ -31,12 +34,19 @@ class Orders extends Documents<string> {
   }
 }
 
-const check = ({ claim, cleanup, interval, isInStore, polls, receipt, retention }: Design, options?: KitOptions) =>
+const firstRequests = new Map<string, number>()
+
+const check = (
+  { claim, cleanup, interval, isInStore, onRequest, polls, receipt, recovers, retention }: Design,
+  options?: KitOptions,
+) =>
   checkIdempotency(
     {
       ...retention && { retention: retention * MINUTE },
       ...isInStore && { receipts: (db: Orders, key: string) => db.shipped(key) },
+      ...recovers && { recovers },
       store: () => {
+        firstRequests.clear()
         const db = new Orders()
         if (cleanup) {
           setInterval(() => db.delete("other"), cleanup * MINUTE).unref()
@@ -46,6 +56,7 @@ const check = ({ claim, cleanup, interval, isInStore, polls, receipt, retention 
       handler: (db, charge) => {
         if (interval) setInterval(() => db.get("other").catch(() => {}), interval * MINUTE)
         return async (key) => {
+          onRequest?.(Date.now() - firstRequests.getOrInsert(key, Date.now()))
           if (await db.put(key, "", { at: 0, ttl: claim * MINUTE })) {
             const value = await (isInStore ? db.ship(key) : charge(key))
             await db.put(key, value, { ttl: receipt * MINUTE })
@@ -62,6 +73,8 @@ const check = ({ claim, cleanup, interval, isInStore, polls, receipt, retention 
   )
 
 it.each<[Design, KitOptions?]>([
+  [{ claim: 0.8, receipt: 10, retention: 1 }],
+  [{ claim: 0.8, receipt: 10, retention: 1, recovers: true }],
   [{ claim: 5, receipt: 10, retention: 10 }],
   [{ claim: 9, receipt: 10, retention: 10 }],
   [{ claim: 9, receipt: 10, retention: 10 }, { without: ["crash"] }],
@@ -83,11 +96,24 @@ it.each<[Design, KitOptions?]>([
 })
 
 it.each<Design>([
-  { claim: 10, receipt: 10 },
+  { claim: 1, receipt: 1, retention: 1 },
+  { claim: 1.5, receipt: DAY, retention: 1 },
+  { claim: 1, receipt: 1, retention: 1, isInStore: true },
   { claim: 10, receipt: 10, retention: 10 },
   { claim: 90, receipt: 240, retention: 60 },
-])("says that the effect was repeated after the retention: %j", async (design) => {
-  const { assumptions, report, verdict } = await check(design)
+])("sends no request after a declared retention: %j", async (design) => {
+  let oldest = 0
+  const { report, verdict } = await check({ ...design, onRequest: (age) => oldest = Math.max(oldest, age) })
+  expect(verdict).toBe("passed")
+  expect(oldest / MINUTE / design.retention!).toSatisfy((share) => share > 0.9 && share < 1)
+  expect(report).not.toContain("took effect twice")
+})
+
+it.each<Design>([
+  { claim: 1.5, receipt: 1.5 },
+  { claim: 10, receipt: 10 },
+])("says that the effect was repeated after the default retention: %j", async (design) => {
+  const { assumptions, report, verdict } = await check(design, { effort: 0.5 })
   expect(verdict).toBe("passed")
   expect(assumptions![0]).toMatch(
     /^No request is sent or still running more than .* ms .* took effect twice; retention/,
