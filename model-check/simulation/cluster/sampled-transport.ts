@@ -30,6 +30,8 @@ interface Broadcast {
 export class SampledTransport extends Transport {
   /** Present if packets do not overtake each other. */
   orderedLinks: OrderedLinks | undefined
+  /** For a kit's directed schedule. If this returns true, the kit decides the fate of the packet. */
+  withholds: ((packet: Packet) => boolean) | undefined
   readonly #sample: Sample
   readonly #broadcasts = new Map<string, Broadcast>()
   readonly #minorities = new Map<string, ReadonlyArray<string>>()
@@ -76,7 +78,7 @@ export class SampledTransport extends Transport {
 
   send(packet: Packet): void {
     this.orderedLinks?.sent(packet)
-    if (this.#router?.takes(packet)) return
+    if (this.withholds?.(packet) || this.#router?.takes(packet)) return
     if (this.#stalled !== undefined && this.isPartitioned(packet)) return void this.#stalled.push(packet)
     const { controller } = this
     const sample = this.#sample

@@ -191,6 +191,39 @@ const mirrored = (hasBug: boolean) => ({ disk, id, peers }: NodeContext<Mirror>)
 const checkMirrors = (beyond: "blocks" | "unsafe", hasBug: boolean, options?: NodeKitOptions) =>
   checkReplicatedStore<Mirror>({ node: mirrored(hasBug), tolerates: { failures: 1, reliable: [0], beyond } }, options)
 
+const FORWARDING_BUGS = {
+  "applies a write again that was resent after a timeout": "linearizability",
+  "applies a write again that was resent after an error": "linearizability",
+}
+
+interface Forwarder {
+  get(key: string): string | undefined
+  apply(request: string, key: string, value: string): void
+  read(key: string): Promise<string | undefined>
+  write(key: string, value: string): Promise<void>
+}
+
+/** Node 0 has the data, and skips a request that it has applied. The others send it a write at most twice. */
+const forwarder = (
+  { disk, peers: [owner] }: NodeContext<Forwarder>,
+  bug?: keyof typeof FORWARDING_BUGS,
+): Forwarder => ({
+  get: (key) => disk.get("state")?.table[key],
+  apply(request, key, value) {
+    const { applied = [], table } = disk.get("state") ?? {}
+    if (applied.includes(request) && bug === undefined) return
+    disk.set("state", { applied: [...applied, request], table: { ...table, [key]: value } })
+  },
+  read: (key) => owner.get(key),
+  async write(key, value) {
+    const request = crypto.randomUUID()
+    const send = (): Promise<void> => owner.apply(request, key, value)
+    const first = bug?.endsWith("a timeout") ? send() : send().catch(send)
+    const timeout = bug?.endsWith("an error") ? [] : [new Promise((resolve) => setTimeout(resolve, 2_000, "late"))]
+    if (await Promise.race([first, ...timeout]) === "late") await send()
+  },
+})
+
 export const stores: ReadonlyArray<Family> = [
   family(
     "primary with views",
@@ -212,5 +245,14 @@ export const stores: ReadonlyArray<Family> = [
     REGISTER_BUGS,
     (bug, options) =>
       checkReplicatedStore<Cells>({ nodes: 5, node: ({ disk, peers }) => leaderless(disk, peers, bug) }, options),
+  ),
+  family(
+    "forwarded writes",
+    FORWARDING_BUGS,
+    (bug, options) =>
+      checkReplicatedStore<Forwarder>({
+        node: (context) => forwarder(context, bug),
+        tolerates: { failures: 1, reliable: [0], beyond: "blocks" },
+      }, options),
   ),
 ]
