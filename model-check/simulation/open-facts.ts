@@ -1,7 +1,7 @@
 /**
  * A scenario may leave a fact of its deployment open, such as whether a remote stands for one connection or for a pool.
  * The first search takes the lenient value. If it has relied on that, a short further search takes the strict one. Only
- * a failure of that search counts, and it leaves the verdict open.
+ * a failure of that search counts, and it leaves the verdict open, unless its schedule fails under the lenient value too.
  *
  * @module
  */
@@ -10,7 +10,9 @@ import type { Findings } from "./findings.ts"
 import type { OpenFact } from "./scheduling/facts.ts"
 import type { Settings } from "./scheduling/options.ts"
 import { Failures } from "./search/failures.ts"
-import { type Searched, withUnfinished } from "./split-writes.ts"
+import { parseToken } from "./search/replay-token.ts"
+import { type Prelude, type Searched, withUnfinished } from "./split-writes.ts"
+import { near } from "./stale-tokens.ts"
 
 /** The steps of such a search: a share of those of the first search, but at least `floor`. */
 const BUDGET = { share: 1 / 5, floor: 1_000 }
@@ -55,7 +57,7 @@ const failureOf = ({ findings, progress }: Searched): ReadonlyArray<string> | un
 export const withOpenFacts = async (
   first: Findings,
   { assumptions, fixture: { knowledge }, settings }: Session,
-  again: (change: Partial<Settings>) => Promise<Searched>,
+  again: (change: Partial<Settings>, prelude?: Prelude) => Promise<Searched>,
 ): Promise<Findings> => {
   const { isSuspect, passed, result: { replay: _, ...result } } = first
   // A kit has open facts of its own.
@@ -67,6 +69,12 @@ export const withOpenFacts = async (
     // A shared pool depends on the order of all steps.
     const searched = await again({ maxTotalSteps, isolated: settings.isolated && fact !== "sharedPool" })
     knowledge.learn({ strictFact: undefined })
+    const { replay, violation } = searched.findings?.result ?? {}
+    // That search has tried other schedules than the first, so it may have found a bug that the fact has no part in.
+    if (violation !== undefined && replay !== undefined && result.verdict !== "holds") {
+      const { findings: lenient } = await again({ maxTotalSteps }, near(parseToken(replay)))
+      if (lenient?.result.violation !== undefined) return lenient
+    }
     const [failure, remotes] = [failureOf(searched), [...names].join(" or ")]
     if (failure !== undefined) {
       const reason = `the verdict depends on whether ${QUESTIONS[fact](remotes)}`

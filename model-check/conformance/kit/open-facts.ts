@@ -8,6 +8,8 @@
  */
 import { counted } from "../../report/text/count.ts"
 import { SimulationError } from "../../simulation/index.ts"
+import { parseToken } from "./kit-token.ts"
+import { warningLines } from "./kit.ts"
 import type { KitSettings } from "./options.ts"
 import { isSuccess, type KitResult, type OpenFact } from "./result.ts"
 import { forPrinting } from "./wrapping.ts"
@@ -82,6 +84,28 @@ const declaring = <Given extends Test<any, any>>(test: Given, name: Name, value:
   return { ...test, subject: withField(subject, name, value) }
 }
 
+/**
+ * Runs a kit. Its replay token may assume the strict values of facts that are still open. If that workload no longer
+ * fails, the whole search follows without them.
+ */
+export const withFactsOfToken = async <Subject extends object, Settings extends KitSettings, Result extends KitResult>(
+  check: (subject: Subject, settings: Settings) => Promise<Result>,
+  subject: Subject,
+  settings: Settings,
+): Promise<Result> => {
+  const given = { subject, settings }
+  const strictFacts = parseToken(settings.replay ?? "").facts
+    .filter((name): name is Name => Object.hasOwn(FACTS, name) && !isDeclared(given, name as Name))
+  if (strictFacts.length === 0) return check(subject, settings)
+  const strict = strictFacts.reduce((test, name) => declaring(test, name, FACTS[name].strict), given)
+  const replayed = await check(strict.subject, { ...strict.settings, strictFacts })
+  if (replayed.replay !== undefined) return replayed
+  const { warnings = [] } = replayed
+  const result = await check(subject, { ...settings, replay: undefined })
+  const report = [result.report, ...warningLines(warnings).map((line) => forPrinting(line))].join("\n")
+  return { ...result, report, warnings: [...result.warnings ?? [], ...warnings] }
+}
+
 /** The text that declares a fact. */
 const lineOf = (name: Name, value: Value): string =>
   FACTS[name].place === "remote" ? `remote: { ${name}: ${value} }` : `${name}: ${value}`
@@ -109,6 +133,25 @@ const asResult = (error: unknown): KitResult => {
 }
 
 /**
+ * A strict search tries other schedules than the first, so it may find a bug that the fact has no part in. Returns the
+ * violation that its workload has under the lenient value too, if any.
+ */
+const crossChecked = async <Subject, Settings extends KitSettings>(
+  { replay, verdict }: KitResult,
+  { settings, subject }: Test<Subject, Settings>,
+  check: (subject: Subject, settings: Settings) => Promise<KitResult>,
+): Promise<KitResult | undefined> => {
+  if (verdict !== "violated" || replay === undefined) return undefined
+  const run = (token: string): Promise<KitResult> =>
+    check(subject, { ...settings, replay: token, isCrossCheck: true }).catch(asResult)
+  const found = await run(replay)
+  if (found.verdict !== "violated") return undefined
+  // The report warns of a stale token, which the user has not given. That of the new token does not.
+  const repeated = await run(found.replay!)
+  return repeated.verdict === "violated" ? repeated : found
+}
+
+/**
  * Adds to a pass a strict search for each open fact. Only a failure counts, so its limits never cost a verdict.
  *
  * @param relevant - whether each fact can make a difference to this subject.
@@ -123,18 +166,27 @@ export const withOpenFacts = async <Subject extends object, Settings extends Kit
 ): Promise<KitResult> => {
   const open = (Object.keys(relevant) as Array<Name>).filter((name) => relevant[name] && !isDeclared(test, name))
   if (open.length === 0 || !isSuccess(lenient)) return lenient
-  const { effort, strictFact } = test.settings
+  const { effort, strictFacts = [] } = test.settings
   const closed = open.reduce((given, name) => declaring(given, name, FACTS[name].lenient), test)
   const openFacts: Array<OpenFact> = []
   for (const name of open) {
     const value = FACTS[name].strict
     const { settings, subject } = declaring(closed, name, value)
-    const share = strictFact !== undefined || FACTS[name].hasFullBudget ? 1 : STRICT_EFFORT
-    const strictSettings = { ...settings, effort: effort * share, replay: undefined, strictFact: strictFact ?? name }
+    const share = strictFacts.length > 0 || FACTS[name].hasFullBudget ? 1 : STRICT_EFFORT
+    const strictSettings = {
+      ...settings,
+      effort: effort * share,
+      replay: undefined,
+      strictFacts: [...strictFacts, name],
+    }
     openFacts.push({ name, value, result: await check(subject, strictSettings).catch(asResult) })
   }
   const executions = openFacts.reduce((sum, { result }) => sum + result.executions, lenient.executions)
   const failed = openFacts.filter(hasFailed)
+  for (const { result } of failed) {
+    const violation = await crossChecked(result, closed, check)
+    if (violation !== undefined) return { ...violation, executions }
+  }
   if (failed.length === 0) {
     const report = [lenient.report, ...openFacts.map((fact) => forPrinting(coverageOf(fact)))].join("\n")
     return { ...lenient, executions, report, openFacts }

@@ -44,6 +44,8 @@ interface ClientKit<Case extends string, Plan> extends Kit<Case> {
   readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Plan>
   /** Costly workloads for which the other searches have shown a need. They run last, each with this many steps. */
   readonly followUps?: (steps: number) => ReadonlyArray<Workload<Plan>>
+  /** Removes from a plan what only the strict value of an open fact allows, unless the subject declares that value. */
+  readonly admitted?: (plan: Plan) => Plan
   readonly describe: (plan: Plan) => string
   readonly scenario: (plan: Plan) => KitScenario<Case | "success">
   /** The longest delay or pause, in virtual milliseconds. */
@@ -114,17 +116,19 @@ export const describeSharing = (sharing: Sharing | undefined): string =>
 
 const faultsOf = ({ fault = [] }: Workload<unknown>): ReadonlyArray<KitFault> => [fault].flat()
 
-const labelOf = <Plan>(kit: ClientKit<string, Plan>, workload: Workload<Plan>): WorkloadLabel => ({
-  id: kit.fixed.includes(workload) ? String(kit.fixed.indexOf(workload)) : encodeWorkload(workload),
+/** The positions of the fixed workloads depend on the open facts, so the token of a strict search has the whole workload. */
+const labelOf = <Plan>(kit: ClientKit<string, Plan>, workload: Workload<Plan>, isStrict = false): WorkloadLabel => ({
+  id: kit.fixed.includes(workload) && !isStrict ? String(kit.fixed.indexOf(workload)) : encodeWorkload(workload),
   title: kit.describe(workload.plan),
 })
 
 const searchWorkloads = async <Plan>(
   kit: ClientKit<string, Plan>,
   run: KitRun<string>,
-  { effort, seed, strictFact, without }: KitSettings,
+  { effort, seed, strictFacts = [], without }: KitSettings,
 ): Promise<KitResult> => {
   const fc = await loadFastCheck(kit.name)
+  const label = (workload: Workload<Plan>): WorkloadLabel => labelOf(kit, workload, strictFacts.length > 0)
   const search = (workload: Workload<Plan>, steps: number, options: SimulationOptions): Promise<SimulationResult> => {
     const budgets: { [Fault in KitFault]?: number } = {}
     for (const fault of faultsOf(workload)) budgets[fault] = (budgets[fault] ?? 0) + 1
@@ -132,12 +136,12 @@ const searchWorkloads = async <Plan>(
       ...options,
       faults: { maxDelay: kit.maxDelay, ...budgets },
       maxTotalSteps: Math.max(1, Math.ceil(steps)),
-    }, labelOf(kit, workload).id)
+    }, label(workload).id)
   }
   const isTolerated = (fault: KitFault): boolean => kit.faults.includes(fault) && !without.includes(fault)
   const applies = (workload: Workload<Plan>): boolean => faultsOf(workload).every(isTolerated)
   // `sharedClient` changes no other workload, and the first search has passed those.
-  const isOnlyShared = strictFact === "sharedClient"
+  const isOnlyShared = strictFacts[0] === "sharedClient"
   const all = kit.fixed.filter(({ plan }) => !isOnlyShared || Object(plan).sharing === "client")
   const fixed = all.filter(applies)
 
@@ -151,7 +155,7 @@ const searchWorkloads = async <Plan>(
       // Unused budget passes to later workloads. One long execution may overrun its share, at no cost to them.
       const share = isExtra ? effort * budget * weight : weight && left * weight / weights
       const result = await search(workload, share, { search: kind, ...kind === "random" && { seed } })
-      if (result.violation !== undefined) return run.violated(result, labelOf(kit, workload))
+      if (result.violation !== undefined) return run.violated(result, label(workload))
       if (result.verdict === "holds") open.delete(workload)
       if (isExtra) continue
       weights -= weight
@@ -175,7 +179,7 @@ const searchWorkloads = async <Plan>(
     left -= Math.max(result.steps, GENERATED.each)
     if (result.violation === undefined) return "passed"
     if (failure === undefined) [executions, left] = [run.executions, GENERATED.shrinking]
-    failure = { result, label: labelOf(kit, workload) }
+    failure = { result, label: label(workload) }
     return "failed"
   })
   if (failure !== undefined) return { ...run.violated(failure.result, failure.label), executions }
@@ -183,7 +187,7 @@ const searchWorkloads = async <Plan>(
   const steps = Math.ceil(effort * FOLLOW_UP_STEPS)
   for (const workload of kit.followUps?.(steps).filter(applies) ?? []) {
     const result = await search(workload, steps, { search: "exhaustive" })
-    if (result.violation !== undefined) return run.violated(result, labelOf(kit, workload))
+    if (result.violation !== undefined) return run.violated(result, label(workload))
   }
   return run.finish(success, `${searched}, and a sample of ${generated} generated`)
 }
@@ -191,7 +195,9 @@ const searchWorkloads = async <Plan>(
 const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>): Promise<KitResult | undefined> =>
   run.replay((id) => {
     const workload = /^\d+$/.test(id) ? kit.fixed[Number(id)] : decodeWorkload<Workload<Plan>>(id)
-    return workload?.plan ? { scenario: kit.scenario(workload.plan), label: labelOf(kit, workload) } : undefined
+    if (!workload?.plan) return undefined
+    const plan = kit.admitted?.(workload.plan) ?? workload.plan
+    return { scenario: kit.scenario(plan), label: { id, title: kit.describe(plan) } }
   })
 
 const runWithControls = async <Case extends string, Plan>(
@@ -210,7 +216,7 @@ const runWithControls = async <Case extends string, Plan>(
     ...hasKnownClient ? [`On this server, the budget is ${100 * share} % of that in memory.`] : [],
   ]
   // The workloads in which callers share a client have no faults.
-  const faults = settings.strictFact === "sharedClient" ? [] : kit.faults
+  const faults = settings.strictFacts?.[0] === "sharedClient" ? [] : kit.faults
   const run = new KitRun<string>({ ...kit, faults, limits, fixedLimits }, settings)
   const search = replayWorkload(kit, run).then((replayed) =>
     replayed ?? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })

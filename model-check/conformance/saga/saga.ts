@@ -9,7 +9,7 @@ import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { Peer } from "../../simulation/cluster/node.ts"
 import type { World } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
-import { withOpenFacts } from "../kit/open-facts.ts"
+import { withFactsOfToken, withOpenFacts } from "../kit/open-facts.ts"
 import { type KitOptions, type KitSettings, settingsOf, STORE_FAULTS } from "../kit/options.ts"
 import { type Async, attempt, described } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
@@ -316,7 +316,7 @@ export const checkSaga = async <Store extends object | string, Participant exten
     ordered: "boolean?",
     remote: "object?",
   })
-  return runSaga(subject, settingsOf(NAME, options))
+  return withFactsOfToken(runSaga, subject, settingsOf(NAME, options))
 }
 
 /**

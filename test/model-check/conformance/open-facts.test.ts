@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest"
 import {
   checkAtomicCommit,
   checkIdempotency,
+  checkLock,
   checkOptimisticLock,
   checkOutbox,
   type KitResult,
@@ -60,6 +61,14 @@ describe("the searches for open facts", () => {
     ])
   })
 
+  it("report a violation if the failing workload also fails under the lenient value", async () => {
+    const result = await open({}, ({ relays }, { replay }) => {
+      if (relays === 2) return { ...VIOLATION, replay: "strict" }
+      return replay === undefined ? PASS : { ...VIOLATION, replay: "lenient", report: `found from ${replay}` }
+    })
+    expect(result).toEqual({ ...VIOLATION, executions: 21, replay: "lenient", report: "found from lenient" })
+  })
+
   it("cost no verdict by their own limits, but drop no failure", async () => {
     const cut: KitResult = { verdict: "incomplete", executions: 1, report: "cut off", replay: "checkSize/0/1" }
     expect((await open({}, () => cut)).verdict).toBe("passed")
@@ -112,10 +121,50 @@ slowGroup("a kit asks", () => {
     expect((await checkOptimisticLock({ ...subject, sharedClient: true }, { replay: replay! })).verdict).toBe(
       "violated",
     )
+    expect((await checkOptimisticLock(subject, { replay: replay! })).report).toBe(result.openFacts![0].result.report)
+    const options = { effort: 0.05, replay: replay! }
+    expect((await checkOptimisticLock({ ...subject, sharedClient: false }, options)).verdict).toBe("passed")
+    // After an edit, the whole search follows, and not only that with a shared client.
+    const client = (db: ReturnType<typeof counter>) => ({
+      read: () => db.get(),
+      update: (change: (value: number) => number) => db.get().then((old) => db.swap(old, change(old))),
+    })
+    expect(await checkOptimisticLock({ ...subject, client }, options)).toMatchObject({
+      verdict: "passed",
+      openFacts: [{ name: "sharedClient" }],
+      warnings: [{ kind: "staleToken" }],
+    })
+  })
+
+  slow("nothing if only the strict search has had the workload of a bug that needs no shared client", async () => {
+    const subject = {
+      remote: { ordered: true },
+      store: () => {
+        let holder: string | undefined
+        return {
+          // Only a workload with a shared client has a caller that arrives at 50 ms.
+          take: async (owner: string, time: number) => (time === 50 ? holder = owner : holder ??= owner) === owner,
+          free: async (owner: string) => holder === owner && (holder = undefined),
+        }
+      },
+      client: (db: any) => ({
+        async tryAcquire() {
+          const owner = crypto.randomUUID()
+          return await db.take(owner, Date.now() % 1_000) && owner
+        },
+        release: (owner: string) => db.free(owner),
+      }),
+    }
+    const options = { effort: 0.02, without: ["late", "pause"] } as const
+    expect((await checkLock({ ...subject, sharedClient: false }, options)).verdict).toBe("passed")
+    const { property, replay, report, warnings } = await checkLock(subject, options)
+    expect([property, warnings]).toEqual(["mutualExclusion", undefined])
+    expect(report).not.toContain("share")
+    expect((await checkLock({ ...subject, sharedClient: false }, { ...options, replay: replay! })).report).toBe(report)
   })
 
   slow("about ordered if a read is sent without waiting for the write before it", async () => {
-    const check = (remote: object) =>
+    const check = (remote: object, options = {}) =>
       checkIdempotency(
         {
           recovers: false,
@@ -129,11 +178,12 @@ slowGroup("a kit asks", () => {
           },
           handler: (db) => async (key) => (await Promise.all([db.chargeOnce(key), db.find(key)]))[1],
         },
-        { effort: 0.05, without: ["lost"] },
+        { effort: 0.05, without: ["lost"], ...options },
       )
     const result = await check({})
     expect(failedFacts(result)).toEqual(["ordered: sameResponse"])
     expect(result.report).toContain("If not, add remote: { ordered: true } to the subject.")
+    expect((await check({}, { replay: result.openFacts![0].result.replay })).property).toBe("sameResponse")
     expect((await check({ ordered: true })).verdict).toBe("passed")
   })
 

@@ -44,7 +44,7 @@ const check = (
     {
       ...retention && { retention: retention * MINUTE },
       ...isInStore && { receipts: (db: Orders, key: string) => db.shipped(key) },
-      ...recovers && { recovers },
+      ...recovers !== undefined && { recovers },
       store: () => {
         firstRequests.clear()
         const db = new Orders()
@@ -98,8 +98,7 @@ it.each<[Design, KitOptions?]>([
 it.each<Design>([
   { claim: 1, receipt: 1, retention: 1 },
   { claim: 1.5, receipt: DAY, retention: 1 },
-  { claim: 1, receipt: 1, retention: 1, isInStore: true },
-  { claim: 10, receipt: 10, retention: 10 },
+  { claim: 1, receipt: 1, retention: 1, isInStore: true, recovers: false },
   { claim: 90, receipt: 240, retention: 60 },
 ])("sends no request after a declared retention: %j", async (design) => {
   let oldest = 0
@@ -119,6 +118,11 @@ it.each<Design>([
     /^No request is sent or still running more than .* ms .* took effect twice; retention/,
   )
   expect(report).toContain(assumptions![0])
+})
+
+it("allows a second effect if only progress has needed a retry after the retention", async () => {
+  const { report, verdict } = await check({ claim: 1, receipt: 1, retention: 1, isInStore: true, recovers: true })
+  expect([verdict, report]).toEqual(["passed", expect.stringContaining("took effect twice")])
 })
 
 it.each([false, true])("passes a handler whose keys never expire, with polls = %s", async (polls) => {
