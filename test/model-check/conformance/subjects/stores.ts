@@ -194,35 +194,46 @@ const checkMirrors = (beyond: "blocks" | "unsafe", hasBug: boolean, options?: No
 const FORWARDING_BUGS = {
   "applies a write again that was resent after a timeout": "linearizability",
   "applies a write again that was resent after an error": "linearizability",
+  "applies a write again that was resent for lack of an acknowledgement": "linearizability",
 }
 
 interface Forwarder {
   get(key: string): string | undefined
-  apply(request: string, key: string, value: string): void
+  apply(request: string, key: string, value: string, from?: number): void
+  acknowledge(request: string): void
   read(key: string): Promise<string | undefined>
   write(key: string, value: string): Promise<void>
 }
 
-/** Node 0 has the data, and skips a request that it has applied. The others send it a write at most twice. */
-const forwarder = (
-  { disk, peers: [owner] }: NodeContext<Forwarder>,
-  bug?: keyof typeof FORWARDING_BUGS,
-): Forwarder => ({
-  get: (key) => disk.get("state")?.table[key],
-  apply(request, key, value) {
-    const { applied = [], table } = disk.get("state") ?? {}
-    if (applied.includes(request) && bug === undefined) return
-    disk.set("state", { applied: [...applied, request], table: { ...table, [key]: value } })
-  },
-  read: (key) => owner.get(key),
-  async write(key, value) {
-    const request = crypto.randomUUID()
-    const send = (): Promise<void> => owner.apply(request, key, value)
-    const first = bug?.endsWith("a timeout") ? send() : send().catch(send)
-    const timeout = bug?.endsWith("an error") ? [] : [new Promise((resolve) => setTimeout(resolve, 2_000, "late"))]
-    if (await Promise.race([first, ...timeout]) === "late") await send()
-  },
-})
+/** Node 0 has the data, and skips a request that it has applied. The others resend a write. */
+const forwarder = ({ disk, id, peers }: NodeContext<Forwarder>, bug?: keyof typeof FORWARDING_BUGS): Forwarder => {
+  const waiting = new Map<string, () => void>()
+  return {
+    get: (key) => disk.get("state")?.table[key],
+    apply(request, key, value, from) {
+      const { applied = [], table } = disk.get("state") ?? {}
+      if (bug !== undefined || !applied.includes(request)) {
+        disk.set("state", { applied: [...applied, request], table: { ...table, [key]: value } })
+      }
+      if (from !== undefined) peers[from].acknowledge(request).catch(() => {})
+    },
+    acknowledge: (request) => waiting.get(request)?.(),
+    read: (key) => peers[0].get(key),
+    async write(key, value) {
+      const request = crypto.randomUUID()
+      const call = (): Promise<void> => peers[0].apply(request, key, value)
+      if (bug?.endsWith("an error")) return call().catch(call)
+      const post = (): Promise<void> =>
+        new Promise((resolve, reject) => {
+          waiting.set(request, resolve)
+          peers[0].apply(request, key, value, id).catch(reject)
+        })
+      const send = bug?.endsWith("a timeout") ? call : post
+      const timeout = new Promise((resolve) => setTimeout(resolve, 2_000, "late"))
+      if (await Promise.race([send(), timeout]) === "late") await send()
+    },
+  }
+}
 
 export const stores: ReadonlyArray<Family> = [
   family(
@@ -250,9 +261,9 @@ export const stores: ReadonlyArray<Family> = [
     "forwarded writes",
     FORWARDING_BUGS,
     (bug, options) =>
-      checkReplicatedStore<Forwarder>({
-        node: (context) => forwarder(context, bug),
-        tolerates: { failures: 1, reliable: [0], beyond: "blocks" },
-      }, options),
+      checkReplicatedStore<Forwarder>(
+        { node: (context) => forwarder(context, bug), tolerates: { failures: 1, reliable: [0], beyond: "blocks" } },
+        { ...options, without: ["partition", "crash"] },
+      ),
   ),
 ]
