@@ -96,6 +96,7 @@ it("reports a violation, and no question, if the strict search finds a bug that 
   for (let seed = 1; seed <= 12; seed++) {
     const { replay, report, verdict } = await simulate(scenario, { search: "random", seed, maxExecutions: 6 })
     expect(report).not.toContain("depends on")
-    if (verdict === "violated") expect((await simulate(scenario, { replay: replay! })).verdict).toBe("violated")
+    if (verdict !== "violated") continue
+    expect((await simulate(scenario, { replay: replay! })).verdict).toBe("violated")
   }
 })
