@@ -17,7 +17,7 @@ export class NotAsExpected extends Data.TaggedError("NotAsExpected")<{ readonly 
   }
 
   /** `node:test` inspects an error, and Effect's default would show the whole trace as one escaped line. */
-  [Inspectable.NodeInspectSymbol](): string {
+  override [Inspectable.NodeInspectSymbol](): string {
     return `${this._tag}: ${this.message}`
   }
 }
