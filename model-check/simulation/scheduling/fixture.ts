@@ -35,6 +35,8 @@ export class Fixture {
   readonly cleanups: Array<() => Promise<void>> = []
   /** What the cleanups have to say about the user's data. */
   readonly warnings: Array<SimulationWarning> = []
+  /** Why the last restoration of a database has failed. */
+  resetError: Error | undefined
   /** Whether it has found another simulation resetting its database. */
   hasMetReset = false
   /** Whether a setup has run to its end. */
@@ -59,5 +61,10 @@ export class Fixture {
   /** Undoes the changes of the servers. */
   async close(): Promise<void> {
     for (const cleanup of this.cleanups.splice(0)) await cleanup()
+  }
+
+  /** Throws if `close` has left a database changed, unless that would hide a violation. */
+  requireReset({ verdict }: { readonly verdict: string }): void {
+    if (this.resetError !== undefined && verdict !== "violated") throw this.resetError
   }
 }

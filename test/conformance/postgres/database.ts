@@ -21,9 +21,9 @@ export const listening = (pool: Pool): Pool =>
 export const urlOf = ({ options: { port, user } }: Pool): string => `postgres://${user}@127.0.0.1:${port}/postgres`
 
 /** The schema and the data of a database. Newer versions of `pg_dump` add a random key. */
-export const dumpOf = async (url: string): Promise<string> => {
+export const dumpOf = async (url: string, ...options: ReadonlyArray<string>): Promise<string> => {
   const { env, path } = await program("usr/lib/postgresql/*/bin/pg_dump")
-  return (await promisify(execFile)(path, [url], { env })).stdout.replaceAll(/^\\(?:un)?restrict .*/gm, "")
+  return (await promisify(execFile)(path, [...options, url], { env })).stdout.replaceAll(/^\\(?:un)?restrict .*/gm, "")
 }
 
 /** Starts the server before the tests, and returns a function that creates pools for it. */
