@@ -53,21 +53,40 @@ const tableAt = (tokens: Tokens, index: number): string | undefined => {
   return syntaxAt(tokens, index + 1) === "." ? tableAt(tokens, index + 2) : tokens[index].value
 }
 
-/** The tables that a query names. */
+/** Stands for all tables of the catalogue. */
+const CATALOG = "pg_catalog"
+
+const DEFINITION = /^(?:create|alter|drop)$/
+
+/** A migration tool looks at the catalogue through its tables and views, or through a function such as `to_regclass`. */
+const readsCatalog = (tokens: Tokens, tables: ReadonlyArray<string>): boolean =>
+  tables.some((table) => table.startsWith("pg_")) ||
+  tokens.some((token) => isName(token) && /^(?:information_schema|to_reg[a-z]+)$/.test(token.value))
+
+/** The table that a definition creates, alters or drops, if its name follows the word at a position. */
+const definedAt = (tokens: Tokens, index: number): string | undefined =>
+  /^(?:if|not|exists)$/.test(syntaxAt(tokens, index + 1)) ? definedAt(tokens, index + 1) : tableAt(tokens, index + 1)
+
+/** The tables that a query names. A definition writes its table, and the catalogue. */
 export const accessOf = (sql: string): Access => {
   const statements = statementsOf(sql)
   const reads: Array<string> = []
   const writes: Array<string> = []
   for (const tokens of statements) {
+    const isDefinition = DEFINITION.test(syntaxAt(tokens, 0))
+    const earlierReads = reads.length
+    if (isDefinition) writes.push(CATALOG)
     for (const index of tokens.keys()) {
       const [previous, word] = [syntaxAt(tokens, index - 1), syntaxAt(tokens, index)]
-      const table = tableAt(tokens, index + 1)
+      const isDefined = isDefinition && word === "table"
+      const table = isDefined ? definedAt(tokens, index) : tableAt(tokens, index + 1)
       if (table === undefined) continue
-      // `FOR UPDATE`, `FOR NO KEY UPDATE` and `DO UPDATE` name no table.
-      const isUpdate = word === "update" && !/^(?:for|key|do|then)$/.test(previous)
-      if (isUpdate || word === "into" || (previous === "delete" && word === "from")) writes.push(table)
+      // `FOR UPDATE`, `FOR NO KEY UPDATE` and `DO UPDATE` name no table, nor does `ON UPDATE` in a definition.
+      const isUpdate = word === "update" && !isDefinition && !/^(?:for|key|do|then)$/.test(previous)
+      if (isDefined || isUpdate || word === "into" || (previous === "delete" && word === "from")) writes.push(table)
       else if (/^(?:from|join|table)$/.test(word)) reads.push(table)
     }
+    if (readsCatalog(tokens, reads.slice(earlierReads))) reads.push(CATALOG)
   }
   const outline = [0, 1].map((index) => syntaxAt(statements[0] ?? [], index)).join(" ")
   if (/^(?:begin|start) /.test(outline)) return { reads, writes, transaction: "start" }

@@ -8,8 +8,11 @@ import type { Access } from "../base/actor.ts"
 import { lineOf, omissionOf } from "./report.ts"
 import type { TracedStep } from "./trace.ts"
 
-/** The lines of the lowest rank are omitted first, and those without a rank always. */
+/** The lines of the lowest rank are omitted first. */
 const RANK = {
+  /** A read of tables that nobody writes. It shows only if the whole schedule fits. */
+  unrelated: -1,
+  other: 0,
   write: 1,
   conflict: 2,
   /** A read that another request overwrites later, or that write. */
@@ -43,7 +46,7 @@ const isCommit = (step: TracedStep | undefined): boolean => step?.choice.event?.
 
 const ownRank = (step: TracedStep, next: TracedStep | undefined): number => {
   if (step.role !== "step" || next === undefined || next.role === "fault") return RANK.landmark
-  return step.choice.event?.message === undefined || isReal(step) ? 0 : RANK.call
+  return step.choice.event?.message === undefined || isReal(step) ? RANK.other : RANK.call
 }
 
 const linesOf = (steps: ReadonlyArray<TracedStep>): Array<Line> => {
@@ -117,17 +120,23 @@ export const conflictLines = (steps: ReadonlyArray<TracedStep>, maxLines: number
   const lines = linesOf(steps)
   const statements = statementsOf(lines)
   const writers = statements.filter(({ writes }) => writes.length > 0)
-  const contested = [...new Set(writers.flatMap(({ writes }) => writes))].filter((table) =>
+  const written = new Set(writers.flatMap(({ writes }) => writes))
+  const contested = [...written].filter((table) =>
     rankConflicts(
       statements.filter(({ reads, writes }) => reads.includes(table) && !writes.includes(table)),
       writers.filter(({ writes }) => writes.includes(table)),
     )
   )
   if (contested.length === 0) return undefined
+  if (lines.length <= maxLines) return lines.map((line) => lineOf(line, steps))
   for (const writer of writers) raise(writer, RANK.write)
+  for (const { line, reads } of statements) {
+    const isUnrelated = reads.length > 0 && !reads.some((table) => written.has(table))
+    if (isUnrelated && line.rank === RANK.other) line.rank = RANK.unrelated
+  }
   rankTransactions(statements)
   // Among lines of one rank, the later ones are nearer to the violation.
-  const ranked = lines.filter(({ rank }) => rank >= RANK.write).toSorted((one, other) => one.rank - other.rank)
+  const ranked = lines.filter(({ rank }) => rank > RANK.unrelated).toSorted((one, other) => one.rank - other.rank)
   const kept = new Set(ranked.slice(1 - maxLines))
   const texts = lines.filter((line) => kept.has(line)).map((line) => lineOf(line, steps))
   return [...texts, ...omissionOf(lines.length - kept.size)]
