@@ -129,3 +129,25 @@ it.each<[string, Parameters<typeof checkLock<Documents<string>>>[0]]>([
     message: expect.stringContaining(message),
   })
 })
+
+it.each([1_000, undefined])("says that holders can overlap only if there is a lease: %s", async (lease) => {
+  const { report } = await checkLock(
+    {
+      ...lease && { lease },
+      sharedClient: false,
+      remote: { ordered: true },
+      store: () => {
+        let held = { owner: "", until: 0 }
+        return {
+          take: async (owner: string) =>
+            held.until <= Date.now() && (held = { owner, until: Date.now() + (lease ?? Infinity) }).owner,
+          free: async (owner: string) => held.owner === owner && (held.until = 0),
+        }
+      },
+      client: (db) => ({ tryAcquire: () => db.take(crypto.randomUUID()), release: (owner: string) => db.free(owner) }),
+    },
+    { effort: 0.005 },
+  )
+  expect(report).toContain("no violation")
+  expect(/only within a lease.*overlap.*fencing token/.test(report)).toBe(lease !== undefined)
+})
