@@ -6,7 +6,7 @@
  */
 import axios from "axios"
 import fastify from "fastify"
-import { got } from "got"
+import got from "got"
 import { Hono } from "hono"
 import nodeFetch from "node-fetch"
 import assert from "node:assert"
