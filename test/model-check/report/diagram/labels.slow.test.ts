@@ -2,7 +2,7 @@
 import { Graphviz } from "@hpcc-js/wasm-graphviz"
 import { Schema } from "effect"
 import { Window } from "happy-dom"
-import Mermaid from "mermaid"
+import { initialize, render } from "mermaid"
 import { expect, it } from "vitest"
 import { dot } from "../../../../model-check/report/diagram/dot.ts"
 import { mermaid } from "../../../../model-check/report/diagram/mermaid.ts"
@@ -116,9 +116,9 @@ const linesOf = (svg: string): ReadonlyArray<string> =>
     .map(({ textContent }) => plain(textContent))
 
 it("Mermaid renders every label verbatim", async () => {
-  Mermaid.initialize({ maxTextSize: 1e6, maxEdges: 1e4, markdownAutoWrap: false })
-  const states = linesOf((await Mermaid.render("states", mermaid(odd, graph))).svg)
-  const messages = linesOf((await Mermaid.render("messages", sequence)).svg)
+  initialize({ maxTextSize: 1e6, maxEdges: 1e4, markdownAutoWrap: false })
+  const states = linesOf((await render("states", mermaid(odd, graph))).svg)
+  const messages = linesOf((await render("messages", sequence)).svg)
   expect(missing(states)).toEqual([])
   // The participant above and below, its input, and the message.
   expect(ODD.filter((text) => messages.filter((one) => one === text).length < 4)).toEqual([])

@@ -303,7 +303,7 @@ describe("a sequence diagram", () => {
 })
 
 slow("Mermaid parses the diagram", async () => {
-  const { parse } = (await import("mermaid")).default
+  const { parse } = await import("mermaid")
   const restarted = [step("a.call"), step("crash", { process: "a" }), step("restart", { process: "a" })]
   for (const [model, steps] of [[hello, everything], [hello, cutShort], [restarting, restarted]] as const) {
     expect(await parse(sequenceDiagram(model, naiveTrace(model, steps)))).toMatchObject({ diagramType: "sequence" })
@@ -311,7 +311,7 @@ slow("Mermaid parses the diagram", async () => {
 })
 
 slow("Mermaid rejects an invalid diagram", async () => {
-  const { parse } = (await import("mermaid")).default
+  const { parse } = await import("mermaid")
   await expect(parse("sequenceDiagram\n  p0->>: nobody")).rejects.toThrow("Expected a participant id")
 })
 
