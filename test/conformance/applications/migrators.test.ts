@@ -50,6 +50,8 @@ it("shows the race for the migrator's own table, and finds none once that exists
   expect(report).toMatch(/a → postgres: select \* from information_schema.tables .*'knex_migrations' \] ← \[\]/)
   expect(report).toMatch(/b → postgres: create table "knex_migrations" .*← CREATE/)
   expect(report).toMatch(/a → postgres: create table "knex_migrations" .*already exists/)
+  // It conflicts with nothing, but there is room.
+  expect(report).toContain("b starts")
   expect(await dumpOf(url)).toBe(before)
   await migrate()
   expect(await simulate(startTogether, { ...LIMITS, isolated: true, maxExecutions: 4 }))
