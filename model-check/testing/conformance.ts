@@ -10,8 +10,8 @@
  *
  * @module
  */
-import { Cause, Data, Effect, Exit, Predicate, Result, type Scope } from "effect"
-import { type Awaitable, awaitable, missingService } from "../../src/model/awaitable.ts"
+import { Cause, Context, Data, Effect, Exit, Predicate, Result, type Scope } from "effect"
+import { type Awaitable, awaitable } from "../../src/model/awaitable.ts"
 import type { AnyModel, Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
@@ -174,7 +174,7 @@ const callSystem = (call: () => unknown, milliseconds: number): Effect.Effect<Re
       if (Exit.isSuccess(exit)) return Result.succeed(exit.value)
       const cause = Cause.squash(exit.cause)
       // The test lacks a service, and the system has not diverged.
-      if (missingService(cause) !== undefined) throw cause
+      if (Context.isServiceNotFoundError(cause)) throw cause
       if (cause instanceof TimedOut) return Result.fail(`timed out after ${milliseconds} ms`)
       return Result.fail(`failed: ${cause instanceof Error ? String(cause) : showValue(cause)}`)
     }),

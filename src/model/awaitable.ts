@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { Effect } from "effect"
+import { Context, Effect } from "effect"
 import { invalid } from "./validation/definition.ts"
 
 /**
@@ -38,15 +38,11 @@ const howToRun = (...steps: ReadonlyArray<string>): string =>
 
 const PROVIDE = "Effect.provide(…)"
 
-/** The service that an Effect has lacked, if that is its defect. Effect 4.1 says so only in the message. */
-export const missingService = (defect: unknown): string | undefined =>
-  defect instanceof Error ? /^Service not found: (.+)/.exec(defect.message)?.[1] : undefined
-
 /** The types rule out a missing service, but tests often run without a type check. */
-const explained = (error: unknown): unknown => {
-  const service = missingService(error)
-  return service === undefined ? error : invalid(`await cannot provide the service ${service}; ${howToRun(PROVIDE)}`)
-}
+const explained = (error: unknown): unknown =>
+  Context.isServiceNotFoundError(error)
+    ? invalid(`await cannot provide the service ${error.key}; ${howToRun(PROVIDE)}`)
+    : error
 
 /** Lets `await` run an Effect. */
 export const awaitable = <A, E, R>(effect: Effect.Effect<A, E, R>): Awaitable<A, E, R> =>

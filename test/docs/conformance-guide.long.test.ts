@@ -15,7 +15,7 @@ const examples = Array.from(
 describe("the examples of the conformance kits, in an installed project", { timeout: 900_000 }, () => {
   let cwd: string
   beforeAll(async () => {
-    cwd = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1", "vitest@5.1.2")
+    cwd = await install((await pack()).tarball, "effect@4.2.0", "fast-check@5.0.1", "vitest@5.1.2")
   }, 900_000)
 
   it.each([

@@ -349,7 +349,7 @@ describe("installed into an empty folder", () => {
   })
 
   it("installs beside Vitest 4, and simulates code under it", async () => {
-    const project = await install((await pack()).tarball, "effect@4.1.0", "vitest@4.1.12")
+    const project = await install((await pack()).tarball, "effect@4.2.0", "vitest@4.1.12")
     writeFileSync(
       join(project, "vitest.test.ts"),
       `${simulated("vitest")}import "touchstone/vitest"
@@ -361,7 +361,7 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
   })
 
   it("runs a check, a simulation and the README's kit under tsx", async () => {
-    const project = await install(tarball, "effect@4.1.0", "fast-check@5.0.1", "tsx@4.23.18")
+    const project = await install(tarball, "effect@4.2.0", "fast-check@5.0.1", "tsx@4.23.18")
     const tsx = (name: string, code: string) => {
       writeFileSync(join(project, name), code)
       return execute(join(project, "node_modules/.bin/tsx"), [name], project)
@@ -388,7 +388,7 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
   })
 
   it("generates and shrinks behaviours, commands, schedules and workloads with fast-check 5", async () => {
-    const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1")
+    const project = await install((await pack()).tarball, "effect@4.2.0", "fast-check@5.0.1")
     const examples = Array.from(
       readFileSync(join(root, "docs/state-explosion.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
       ([, code]) => code.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
@@ -431,7 +431,7 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
   })
 
   it("runs the examples of every kit and arbitrary with fast-check 5", async () => {
-    const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1", "vitest@5.1.2")
+    const project = await install((await pack()).tarball, "effect@4.2.0", "fast-check@5.0.1", "vitest@5.1.2")
     const examples = documented.filter(({ code }) => /from "(touchstone\/conformance|fast-check)"/.test(code))
     expect(examples.map(({ name }) => name).join()).toMatch(/assertOutbox.*assertSaga.*stepsOf/)
     const tests = examples.map((example, index) => {
