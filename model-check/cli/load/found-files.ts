@@ -2,8 +2,9 @@
  * Expands folders and glob patterns on the command line into model files.
  *
  * Finding the exports of a file means running it, which might start a server or a test. So only files that export a
- * value, and whose imports lead to Touchstone, are selected. A skipped file may hold a model all the same, so each gets a
- * note, unless it is a package's or in a hidden folder.
+ * value, and whose imports lead to Touchstone, are selected. Much of an application reaches Touchstone through some other
+ * file, so such a file must also have no means of I/O. A skipped file may hold a model all the same, so each gets a note,
+ * unless it is a package's or in a hidden folder.
  *
  * @module
  */
@@ -46,6 +47,7 @@ const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: fal
 const SKIPPED = {
   unrelated: "files whose imports do not lead to Touchstone",
   script: "files that export no value",
+  application: "files that may start an application (name one to check it)",
   test: "tests",
   folder: "build output and linked folders",
 }
@@ -55,9 +57,11 @@ type Reason = keyof typeof SKIPPED
 const reasonToSkip = (path: string, imports: ImportGraph): Reason | undefined => {
   if (isFolder(path)) return "folder"
   if (isTest(path)) return "test"
-  if (!imports.importsTouchstone(path) && !imports.reachesTouchstone(path)) return "unrelated"
+  const isDirect = imports.importsTouchstone(path)
+  if (!isDirect && !imports.reachesTouchstone(path)) return "unrelated"
   const text = readFileSync(path, "utf8")
-  return EXPORTS.test(text) || COMMONJS_EXPORTS.test(text) ? undefined : "script"
+  if (!EXPORTS.test(text) && !COMMONJS_EXPORTS.test(text)) return "script"
+  return !isDirect && imports.mayBeApplication(path) ? "application" : undefined
 }
 
 const isSourceFile = (path: string): boolean =>

@@ -88,6 +88,33 @@ describe("model file discovery", () => {
     expect(below({ "server.ts": `${text}\nexport const port = 1` })).toEqual(["lease.ts"])
   })
 
+  it.each([
+    `import express from "express"`,
+    `import { createServer } from "node:http"`,
+    `import "./database.ts"`,
+    `import { node } from "./node.ts"`,
+  ])("names, and does not run, an application that imports a model's file and has %j", (text) => {
+    const folder = scratchFolder({
+      "lease.ts": model,
+      "database.ts": `import pg from "pg"`,
+      "node.ts": `import { run } from "touchstone/runtime"`,
+      "server.ts": `import { lease } from "./lease.ts"\n${text}\nexport const port = 1`,
+    })
+    expect(filesIn(folder)!.skipped).toContainEqual({ path: `${folder}/server.ts`, reason: "application" })
+  })
+
+  it("finds a model that uses Effect and assertions, whichever packages the file of its variables uses", () => {
+    expect(below({
+      "lease.ts": `import "lodash"\nimport "./settings.ts"\n${model}`,
+      "settings.ts": `import "node:fs"`,
+      "hasty.ts": `import { Schema } from "effect"
+        import assert from "node:assert/strict"
+        import type { Pool } from "pg"
+        import sizes from "./sizes.json"
+        export * from "./lease.ts"`,
+    })).toEqual(["lease.ts", "hasty.ts"])
+  })
+
   it("follows a chain of imports through a cycle", () => {
     expect(below({
       "a.ts": `export * from "./b.ts"\nexport * from "./c"`,
