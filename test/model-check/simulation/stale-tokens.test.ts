@@ -119,6 +119,28 @@ describe("a token whose schedule no longer fails", () => {
     await expect(assertSimulation(writers((order) => order === "ba"), options)).rejects.toThrow(/^violated/)
   })
 
+  describe("and was printed in 2020", () => {
+    const wrongIn2020 = (isWrong: (order: string) => boolean) =>
+      writers((order) => new Date().getUTCFullYear() === 2020 && isWrong(order))
+    const datedToken = async (): Promise<string> =>
+      (await tokenOf(writers((order) => Date.now() > 0 && order === "ab")))
+        .replace(/(?<=:6:0\.0\.)\w+/, (Date.UTC(2020, 1, 29) / 1_000).toString(36))
+
+    it("finds the bug of that date in another schedule", async () => {
+      expect(await simulate(wrongIn2020((order) => order === "ba"), { replay: await datedToken() }))
+        .toMatchObject({ verdict: "violated", startDate: "2020-02-29T00:00:00.000Z", ...STALE })
+    })
+
+    it("only warns if nothing passes on that date, since the fixtures may need the present", async () => {
+      const createdAt = Date.now()
+      const edited: Scenario = (
+        world,
+      ) => (world.process("c", async () => {}), writers(() => Date.now() < createdAt)(world))
+      const result = await simulate(edited, { replay: await datedToken() })
+      expect(result).toMatchObject({ verdict: "holds", warnings: [{ message: expect.stringContaining("2020-02-29") }] })
+    })
+  })
+
   it("is followed by the faults that the test has added since", async () => {
     const options = { replay: await tokenOf(writers((order) => order === "ab")), faults: { lost: 1 } }
     expect(await simulate(writers((order) => order === "a"), options)).toMatchObject({ verdict: "violated", ...STALE })
