@@ -4,7 +4,8 @@ import { check } from "../../../model-check/check/check.ts"
 import { renderOutcome } from "../../../model-check/report/outcome/rendered.ts"
 import { strictGaps } from "../../../model-check/report/outcome/strict-gaps.ts"
 import { textRenderer } from "../../../model-check/report/reporters/outcome-text.ts"
-import { fuzz } from "../../../model-check/testing/testing.ts"
+import { suite } from "../../../model-check/suite-definition/suite.ts"
+import { checkSuite, fuzz } from "../../../model-check/testing/testing.ts"
 import { type AnyModel, variables } from "../../../src/index.ts"
 import { capturedWarnings } from "../../support/warnings.ts"
 
@@ -53,6 +54,13 @@ describe("walks that never change the state", () => {
 
   it("pass if the model has no action", async () => {
     expect((await fuzz({ ...stuck, actions: {} }, { walks: 9 })).walks).toBe(9)
+  })
+
+  it("fail a suite", () => {
+    const expected = { verdict: "holds", fuzz: { walks: 9, depth: 5 } } as const
+    const configurations = [{ name: "one", constants: {}, model: () => stuck, expected }]
+    const queue = suite({ name: "queue", description: "d", source: "s", constants: {}, configurations })
+    expect(failureOf(checkSuite(queue))).toContain("queue/one: no walk changed the state")
   })
 
   it("fail a strict check", async () => {
