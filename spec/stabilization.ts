@@ -22,6 +22,7 @@ import {
 } from "../src/index.ts"
 import type { AnyState } from "../src/model/actions/action.ts"
 import type { Update } from "../src/model/actions/update.ts"
+import { validateLimits } from "../src/model/validation/whole-number.ts"
 
 const Outage = Schema.Struct({
   of: Schema.Array(Schema.String),
@@ -86,6 +87,7 @@ export const stabilizing = (
     within,
   }: Stabilization,
 ): AnyModel => {
+  validateLimits({ maxInputs, within })
   const added = {
     /** Null until stabilization. */
     outage: Schema.NullOr(Outage),

@@ -9,6 +9,7 @@
 import { Fraction } from "fraction.js"
 import { type RoutingOutcome, sampleChoice } from "../../src/balance/index.ts"
 import { type Always, range, type State } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts"
 
 type Observed = State<LoadBalancingVariables>
@@ -81,6 +82,7 @@ export const samplingMatchesDistribution = ({ always, outcomes }: BalancedSystem
  * @category Fairness
  */
 export const fullestAvoided = ({ always, backends, outcomes }: BalancedSystem, maxLoad: number): Always => {
+  validateLimits({ maxLoad })
   const hasLoadAtLeast = (s: Observed, backend: string | null, x: number): boolean =>
     backend !== null && s.load[backend] >= x
   return always((s) => {

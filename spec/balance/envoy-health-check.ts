@@ -8,6 +8,7 @@
 import { Schema } from "effect"
 import { type EnvoyHealthCheck, Health, ProbeResult } from "../../src/balance/index.ts"
 import { implies, type Language, type Model, type Properties, type State, variables } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The variables of {@link probedByEnvoy}.
@@ -65,6 +66,8 @@ export interface EnvoyProbedSystem extends Omit<Language<EnvoyHealthVariables>, 
  * ```
  */
 export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThresholds): EnvoyProbedSystem => {
+  const { healthyThreshold, unhealthyThreshold } = thresholds
+  validateLimits({ healthyThreshold, unhealthyThreshold })
   const language: Language<EnvoyHealthVariables> = variables({
     health: Health,
     last: Schema.NullOr(ProbeResult),

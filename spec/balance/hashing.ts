@@ -15,6 +15,7 @@ import {
   maglevTable,
 } from "../../src/balance/index.ts"
 import { type Always, implies, type State, type Step } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts"
 
 type Observed = State<LoadBalancingVariables>
@@ -104,8 +105,9 @@ const tableIn = (s: Observed, backends: BalancedSystem["backends"], size: number
  *
  * @category Hashing
  */
-export const fewSlotsMove = ({ backends, step }: BalancedSystem, size: number, maxMoved: number): Step =>
-  step((before, after) => {
+export const fewSlotsMove = ({ backends, step }: BalancedSystem, size: number, maxMoved: number): Step => {
+  validateLimits({ size, maxMoved })
+  return step((before, after) => {
     const to = tableIn(after, backends, size)
     const moved = tableIn(before, backends, size).filter((owner, slot) => {
       const next = to[slot]
@@ -113,6 +115,7 @@ export const fewSlotsMove = ({ backends, step }: BalancedSystem, size: number, m
     })
     return moved.length <= maxMoved
   })
+}
 
 /**
  * The slot counts in the balancer's Maglev table differ by at most 1 among the backends for which it was built.

@@ -101,10 +101,12 @@ export const oldView = (
     Object.fromEntries(names.map((name) => [name, load[name]]))
   return {
     ...language,
-    noHerd: (maxImbalance) =>
-      always((s) =>
+    noHerd: (maxImbalance) => {
+      validateLimits({ maxImbalance })
+      return always((s) =>
         Math.max(...Object.values(loads(s.load))) - Math.min(...Object.values(loads(s.load))) <= maxImbalance
-      ),
+      )
+    },
     model: (properties) =>
       model({
         name: `least connections, ${balancers.length} balancers, ${view} views`,

@@ -89,7 +89,10 @@ export const retrying = (
   const waiting = (atWork: Work): number => clients.filter((client) => atWork[client] > 0).length
   return {
     ...language,
-    noStorm: (more) => always((s) => requests(s.atWork) <= waiting(s.atWork) + more),
+    noStorm: (more) => {
+      validateLimits({ more })
+      return always((s) => requests(s.atWork) <= waiting(s.atWork) + more)
+    },
     loadAtRetry: ({ minimum, percent }) =>
       step((before, after) => {
         const [all, first] = [requests(after.atWork), waiting(after.atWork)]

@@ -28,6 +28,7 @@ import {
   type SetOf,
   type State,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The observed state of the participants, the replies to the client, and the faults so far.
@@ -147,6 +148,7 @@ export const atomicCommitment = (system: CommitmentSystem): Properties => {
  * @category Atomic commitment
  */
 export const onlyParticipantsVote = (system: CommitmentSystem, participants: number): Always => {
+  validateLimits({ participants })
   const names = new Set(range(1, participants).map((index) => `p${index}`))
   return system.always({ p: participantsOf(system) }, (s, { p }) => s.vote[p] === "none" || names.has(p))
 }

@@ -17,6 +17,7 @@ import type {
   RecordOf,
   State,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The leaders' ballots, the acceptors' promises and accepted values, and the votes and decisions.
@@ -95,6 +96,7 @@ export const decidesEarly = (
   { acceptors, leaders, participants }: PaxosCommitRoles,
   ballots: number,
 ): Properties => {
+  validateLimits({ ballots })
   const [first = "l1"] = leaders
   return {
     ...participants.length > 1 && {

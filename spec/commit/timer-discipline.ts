@@ -15,6 +15,7 @@ import type {
   twoPhaseParticipant,
 } from "../../src/commit/index.ts"
 import type { Always, BagOf, Budget, Envelope, Language, Properties, StateOf } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { type CommitmentSystem, participantsOf } from "./atomic-commitment.ts"
 
@@ -31,8 +32,9 @@ export const participantsWait = (
   system: CommitmentSystem & TimerLanguage,
   waitsFor: string,
   maxDecisionRequests: Budget,
-): Always =>
-  waits(
+): Always => {
+  validateLimits({ maxDecisionRequests })
+  return waits(
     system,
     participantsOf(system),
     ({ asked, decision, decisionRequests, vote }: StateOf<ReturnType<typeof twoPhaseParticipant>>) => {
@@ -40,6 +42,7 @@ export const participantsWait = (
       return decision === "none" && expectsMessage ? [waitsFor] : []
     },
   )
+}
 
 /**
  * The coordinator of two-phase commit has a timer for exactly those participants whose vote is outstanding.
@@ -59,14 +62,20 @@ export const coordinatorWaits = (system: TimerLanguage, coordinator: string): Al
  * @param ballots - the number of ballots.
  * @category Timers
  */
-export const leadersWait = (system: TimerLanguage, { leaders }: PaxosCommitRoles, ballots: number): Always =>
-  waits(system, leaders, ({ ballot, decision }: StateOf<ReturnType<typeof paxosCommitLeader>>, name, { timers }) => {
-    if (decision !== "none") return []
-    if (ballot > 0) return ballot + leaders.length < ballots ? ["ballot"] : []
-    return timers.where({ _tag: "Timer", process: name }).map(({ timer }) => timer).filter((timer) =>
-      timer !== "ballot"
-    )
-  })
+export const leadersWait = (system: TimerLanguage, { leaders }: PaxosCommitRoles, ballots: number): Always => {
+  validateLimits({ ballots })
+  return waits(
+    system,
+    leaders,
+    ({ ballot, decision }: StateOf<ReturnType<typeof paxosCommitLeader>>, name, { timers }) => {
+      if (decision !== "none") return []
+      if (ballot > 0) return ballot + leaders.length < ballots ? ["ballot"] : []
+      return timers.where({ _tag: "Timer", process: name }).map(({ timer }) => timer).filter((timer) =>
+        timer !== "ballot"
+      )
+    },
+  )
+}
 
 /**
  * The timers of an undecided process in three-phase commit. A leader waits for the later participants whose vote or
@@ -82,6 +91,7 @@ export const threePhaseCommitTimers = (
   coordinator: string,
   maxDecisionRequests: Budget = Infinity,
 ): Properties => {
+  validateLimits({ maxDecisionRequests })
   const Participant = participantsOf(system)
   const line = [coordinator, ...Participant]
   const asks = ({ decisionRequests }: { readonly decisionRequests: number }) =>
@@ -114,8 +124,9 @@ export const boundedDecisionRequests = (
   { always, reachable }: Pick<Language<{ readonly network: BagOf<Envelope> }>, "always" | "reachable">,
   asks: { readonly [asking: string]: string },
   maxDecisionRequests: number,
-): Properties =>
-  Object.fromEntries(
+): Properties => {
+  validateLimits({ maxDecisionRequests })
+  return Object.fromEntries(
     Object.entries(asks).flatMap(([from, to]) => {
       const request = { _tag: "Envelope", from, to, message: { _tag: "DecisionRequest" } } as const
       const properties = {
@@ -127,3 +138,4 @@ export const boundedDecisionRequests = (
       return Object.entries(properties)
     }),
   )
+}

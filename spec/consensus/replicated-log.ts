@@ -23,6 +23,7 @@ import {
   type RecordOf,
   type SequentialObject,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * Records a history in which an operation starts with a client's input `ask`, and ends with the client's reply.
@@ -89,28 +90,31 @@ export const replicatedLog = (
     readonly object: SequentialObject<any, any, any>
     readonly requests: number
   },
-): Properties => ({
-  // With a single request, two logs cannot disagree.
-  ...requests > 1 && {
-    prefixAgreement: always(
-      { pair: servers.flatMap((one, index) => servers.slice(index + 1).map((other) => ({ one, other }))) },
-      ({ log }, { pair: { one, other } }) => isPrefix(log[one], log[other]) || isPrefix(log[other], log[one]),
+): Properties => {
+  validateLimits({ requests })
+  return {
+    // With a single request, two logs cannot disagree.
+    ...requests > 1 && {
+      prefixAgreement: always(
+        { pair: servers.flatMap((one, index) => servers.slice(index + 1).map((other) => ({ one, other }))) },
+        ({ log }, { pair: { one, other } }) => isPrefix(log[one], log[other]) || isPrefix(log[other], log[one]),
+      ),
+    },
+    grows: step({ s: servers }, (before, after, { s }) => isPrefix(before.log[s], after.log[s])),
+    validity: always(
+      { s: servers },
+      ({ history, log }, { s }) =>
+        log[s]?.every((entry) => {
+          if (entry._tag === "Noop") return true
+          const { client, operation, sequence } = entry
+          const invoked = Object.hasOwn(history, client) ? invokedBy(client, history[client]) : []
+          return sequence <= invoked.length && encode(invoked[sequence - 1]) === encode(operation)
+        }) === true,
     ),
-  },
-  grows: step({ s: servers }, (before, after, { s }) => isPrefix(before.log[s], after.log[s])),
-  validity: always(
-    { s: servers },
-    ({ history, log }, { s }) =>
-      log[s]?.every((entry) => {
-        if (entry._tag === "Noop") return true
-        const { client, operation, sequence } = entry
-        const invoked = Object.hasOwn(history, client) ? invokedBy(client, history[client]) : []
-        return sequence <= invoked.length && encode(invoked[sequence - 1]) === encode(operation)
-      }) === true,
-  ),
-  linearizable: always(({ history }) => isServiceLinearizable(object, history)),
-  mayAnswerAll: reachable(({ history }) => completedCount(history) === requests),
-})
+    linearizable: always(({ history }) => isServiceLinearizable(object, history)),
+    mayAnswerAll: reachable(({ history }) => completedCount(history) === requests),
+  }
+}
 
 /**
  * In every terminal state, all requests have been answered.
@@ -125,4 +129,7 @@ export const replicatedLog = (
 export const answers = (
   { deadlockFree }: Pick<Language<Pick<LogVariables, "history">>, "deadlockFree">,
   { requests }: { readonly requests: number },
-): DeadlockFree => deadlockFree(({ history }) => completedCount(history) === requests)
+): DeadlockFree => {
+  validateLimits({ requests })
+  return deadlockFree(({ history }) => completedCount(history) === requests)
+}

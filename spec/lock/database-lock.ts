@@ -8,6 +8,7 @@
  */
 import type { Network, Properties } from "../../src/index.ts"
 import type { databaseLock } from "../../src/lock/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { lockClientsOf } from "./mutual-exclusion.ts"
 
 type DatabaseLocked = ReturnType<typeof databaseLock<Network<"connections">>>
@@ -27,6 +28,7 @@ type DatabaseLocked = ReturnType<typeof databaseLock<Network<"connections">>>
  * @category Database locks
  */
 export const databaseUpdates = (system: DatabaseLocked, entries: number): Properties => {
+  validateLimits({ entries })
   const { always, reachable, step } = system
   const Client = lockClientsOf(system) as ReadonlyArray<`c${number}`>
   return {

@@ -11,6 +11,7 @@
 import type { Schema } from "effect"
 import type { CommonVariables, Language, Processes, Properties, RecordOf, State, StateOf } from "../../src/index.ts"
 import type { fencedLeaseClient, fencedLeaseServer, resource } from "../../src/lock/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { lockServersOf, type OwnerVariables } from "./mutual-exclusion.ts"
 import { resourcesOf } from "./resource.ts"
 
@@ -70,6 +71,7 @@ export const tokensGranted = (
   clients: ReadonlyArray<string>,
   requests: number,
 ): Properties => {
+  validateLimits({ requests })
   const issued = ({ state }: State<GrantVariables>) =>
     (state["server"] as StateOf<ReturnType<typeof fencedLeaseServer>>).token
   return {

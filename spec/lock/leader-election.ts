@@ -18,6 +18,7 @@ import type {
   Step,
 } from "../../src/index.ts"
 import type { leaderElectionCandidate, leaderElectionStore } from "../../src/lock/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The variables that the properties read: the states and status of the candidates and the store.
@@ -45,6 +46,7 @@ export const leaderElectionProperties = (
   candidates: ReadonlyArray<string>,
   updates: number,
 ): Properties => {
+  validateLimits({ updates })
   const version = (state: unknown) =>
     (state as StateOf<ReturnType<typeof leaderElectionCandidate> | ReturnType<typeof leaderElectionStore>>).version
   return {
@@ -92,10 +94,12 @@ export const leaderKeepsLease = (
   { step }: Pick<Language<ElectionVariables>, "step">,
   candidates: ReadonlyArray<string>,
   updates: number,
-): Step =>
-  step({ c: candidates }, (before, after, { c }) => {
+): Step => {
+  validateLimits({ updates })
+  return step({ c: candidates }, (before, after, { c }) => {
     const [previous, current] = [before, after].map((s) =>
       s.state[c] as StateOf<ReturnType<typeof leaderElectionCandidate>>
     )
     return previous?.phase !== "holding" || current?.phase === "holding" || previous.updates === updates
   })
+}

@@ -19,6 +19,7 @@ import type {
   Step,
 } from "../../src/index.ts"
 import { type LockPhase, type redlockClient, RedlockMessage } from "../../src/lock/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { lockClientsOf, lockServersOf, type LockSystem } from "./mutual-exclusion.ts"
 
 /**
@@ -69,10 +70,12 @@ export const heldWithout = (
   system: Pick<LockSystem, "definition"> & Pick<Language<Omit<RedlockVariables, "network">>, "reachable">,
   node: string,
   request: number,
-): Reachable =>
-  system.reachable((s) =>
+): Reachable => {
+  validateLimits({ request })
+  return system.reachable((s) =>
     s.status[node] === "stopped" &&
     lockClientsOf(system).some((client) =>
       s.phase[client] === "holding" && requestOf(s.state[client]).requests === request
     )
   )
+}

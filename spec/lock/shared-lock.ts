@@ -10,6 +10,7 @@
 import type { Schema } from "effect"
 import { encode, type Language, type Properties, type Reachable, type Step } from "../../src/index.ts"
 import type { readerWriterLock, semaphore } from "../../src/lock/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { lockClientsOf } from "./mutual-exclusion.ts"
 
 type Semaphore = ReturnType<typeof semaphore>
@@ -46,6 +47,7 @@ const believes = (s: Pick<Observed, "phase" | "status">, client: string): boolea
  * @category Shared locks
  */
 export const permitsHeld = (system: Semaphore, permits: number): Properties => {
+  validateLimits({ permits })
   const Client = lockClientsOf(system)
   const holders = (s: Observed) => Client.filter((client) => believes(s, client)).length
   return {

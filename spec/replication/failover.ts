@@ -18,6 +18,7 @@ import type {
 } from "../../src/index.ts"
 import { validateFlags } from "../../src/model/validation/flags.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { failoverManager, failoverServer } from "../../src/replication/index.ts"
 import type { TimerVariables } from "../timer-discipline.ts"
 import { leads, type PrimaryBackupVariables } from "./primary-backup.ts"
@@ -146,4 +147,7 @@ export const monitorsOwnView = (
 export const mayChangePrimary = (
   { reachable }: Pick<Language<PrimaryBackupVariables>, "reachable">,
   times: number,
-): Reachable => reachable((s) => lastView(s).number === 1 + times && leads(s, lastView(s).members[0]))
+): Reachable => {
+  validateLimits({ times })
+  return reachable((s) => lastView(s).number === 1 + times && leads(s, lastView(s).members[0]))
+}

@@ -15,6 +15,7 @@ import {
   type State,
   type StateOf,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { primaryBackupServer, viewService } from "../../src/replication/index.ts"
 import { isRunning, type ServiceVariables } from "./replicated-service.ts"
 
@@ -132,10 +133,13 @@ export const viewsChange = (
     /** The name of the view service. */
     readonly views: string
   },
-): Properties => ({
-  fewViews: always(({ state }) => (state[views] as Views).view.number <= 1 + changes),
-  leadsComplete: always(({ state }) => {
-    const { complete, members } = (state[views] as Views).view
-    return complete.includes(members[0])
-  }),
-})
+): Properties => {
+  validateLimits({ changes })
+  return {
+    fewViews: always(({ state }) => (state[views] as Views).view.number <= 1 + changes),
+    leadsComplete: always(({ state }) => {
+      const { complete, members } = (state[views] as Views).view
+      return complete.includes(members[0])
+    }),
+  }
+}

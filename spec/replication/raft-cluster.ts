@@ -24,6 +24,7 @@ import {
   type StateOf,
   type TimerOf,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
 import { type raftClient, type RaftLogEntry, raftObject, type raftServer } from "../../src/replication/index.ts"
 import { waits } from "../timer-discipline.ts"
@@ -175,6 +176,7 @@ export const seekingClients = (
   language: Pick<Language<RaftClusterVariables>, "always">,
   { clients, requests }: { readonly clients: ReadonlyArray<string>; readonly requests: number },
 ): Properties => {
+  validateLimits({ requests })
   type Client = StateOf<ReturnType<typeof raftClient>>
   const numberOf = ({ asked }: Client) => asked?.sequence ?? 0
   return {
@@ -306,28 +308,33 @@ export const changingMembers = (
     readonly first: ReadonlyArray<string>
     readonly servers: ReadonlyArray<string>
   },
-): Properties => ({
-  fewChanges: always(
-    { server: servers },
-    ({ state }, { server }) =>
-      (state[server] as Server).log.filter(({ members }) => members !== null).length <= changes,
-  ),
-  oneAtATime: always({ server: servers }, ({ state }, { server }) => {
-    const { log, snapshot } = state[server] as Server
-    const lists = [snapshot.members, ...log.flatMap(({ members }) => members === null ? [] : [members])]
-    return lists.slice(1).every((after, index) => new Set(after).symmetricDifference(new Set(lists[index])).size === 1)
-  }),
-  leadsAsMember: always({ server: servers }, ({ state }, { server }) => {
-    const own = state[server] as Server
-    return own.role._tag !== "Leader" || membersOf(own).includes(server) ||
-      own.log.slice(own.commitIndex - own.snapshot.lastIncludedIndex).some(({ members }) => members !== null)
-  }),
-  mayChange: reachable({ server: servers }, ({ state }, { server }) => {
-    const { commitIndex, log, snapshot } = state[server] as Server
-    const committed = log.slice(0, commitIndex - snapshot.lastIncludedIndex)
-    return encode(membersOf({ log: committed, snapshot })) !== encode(first)
-  }),
-})
+): Properties => {
+  validateLimits({ changes })
+  return {
+    fewChanges: always(
+      { server: servers },
+      ({ state }, { server }) =>
+        (state[server] as Server).log.filter(({ members }) => members !== null).length <= changes,
+    ),
+    oneAtATime: always({ server: servers }, ({ state }, { server }) => {
+      const { log, snapshot } = state[server] as Server
+      const lists = [snapshot.members, ...log.flatMap(({ members }) => members === null ? [] : [members])]
+      return lists.slice(1).every((after, index) =>
+        new Set(after).symmetricDifference(new Set(lists[index])).size === 1
+      )
+    }),
+    leadsAsMember: always({ server: servers }, ({ state }, { server }) => {
+      const own = state[server] as Server
+      return own.role._tag !== "Leader" || membersOf(own).includes(server) ||
+        own.log.slice(own.commitIndex - own.snapshot.lastIncludedIndex).some(({ members }) => members !== null)
+    }),
+    mayChange: reachable({ server: servers }, ({ state }, { server }) => {
+      const { commitIndex, log, snapshot } = state[server] as Server
+      const committed = log.slice(0, commitIndex - snapshot.lastIncludedIndex)
+      return encode(membersOf({ log: committed, snapshot })) !== encode(first)
+    }),
+  }
+}
 
 /**
  * While a leader holds a lease, no later term has a leader. Otherwise a lease read could miss a write.
@@ -361,9 +368,11 @@ export const leaseIsExclusive = (
 export const mayReadInOneRound = (
   { reachable }: Pick<Language<RaftClusterVariables>, "reachable">,
   { reads, servers }: { readonly reads: number; readonly servers: ReadonlyArray<string> },
-): Reachable =>
-  reachable({ server: servers }, ({ history, state }, { server }) => {
+): Reachable => {
+  validateLimits({ reads })
+  return reachable({ server: servers }, ({ history, state }, { server }) => {
     const { role } = state[server] as Server
     const answered = Object.values(history).reduce((sum, { completed }) => sum + completed.length, 0)
     return role._tag === "Leader" && role.asked === 1 && answered === reads
   })
+}

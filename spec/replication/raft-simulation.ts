@@ -28,6 +28,7 @@ import {
   type StateOf,
   variant,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { RaftLogEntry, type raftServer } from "../../src/replication/index.ts"
 import { isPrefixOfLog } from "./raft-cluster.ts"
 import { Raft } from "./raft.ts"
@@ -155,6 +156,7 @@ export const refinesRaft = (
     readonly entries: number
   },
 ): Properties => {
+  validateLimits({ entries, terms })
   const [first] = servers
   const abstract = Raft({
     servers: servers.length,

@@ -7,6 +7,7 @@
  */
 import type { Schema } from "effect"
 import type { CommonVariables, Language, Processes, Properties, RecordOf, StateOf } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { supervisedWorker } from "../../src/replication/index.ts"
 import { type TimerVariables, waits } from "../timer-discipline.ts"
 
@@ -55,6 +56,7 @@ export const supervised = (
   workers: ReadonlyArray<string>,
   maxAttempts: number,
 ): Properties => {
+  validateLimits({ maxAttempts })
   type Worker = StateOf<ReturnType<typeof supervisedWorker>>
   return {
     startedSoOften: language.always({ w: workers }, ({ state }, { w }) => (state[w] as Worker).attempts <= maxAttempts),

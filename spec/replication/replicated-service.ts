@@ -21,6 +21,7 @@ import {
   type SequentialObject,
   type State,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { atomicService } from "../../src/replication/atomic-service.ts"
 import { implyingRefinement } from "../../src/system/composition/specification.ts"
 
@@ -54,13 +55,16 @@ export const isRunning = ({ status }: State<Pick<ServiceVariables, "status">>, p
 export const replicatedService = (
   { always, reachable }: Pick<Language<ServiceVariables>, "always" | "reachable">,
   { object, requests }: { readonly object: SequentialObject<any, any, any>; readonly requests: number },
-): { readonly linearizable: Always; readonly mayAnswerAll: Reachable } => ({
-  // Linearizability is observational refinement of the atomic object (Filipović, O'Hearn, Rinetzky and Yang, 2010).
-  linearizable: implyingRefinement(atomicService, always(({ history }) => isServiceLinearizable(object, history))),
-  mayAnswerAll: reachable(({ history }) =>
-    Object.values(history).reduce((sum, { completed }) => sum + completed.length, 0) === requests
-  ),
-})
+): { readonly linearizable: Always; readonly mayAnswerAll: Reachable } => {
+  validateLimits({ requests })
+  return {
+    // Linearizability is observational refinement of the atomic object (Filipović, O'Hearn, Rinetzky and Yang, 2010).
+    linearizable: implyingRefinement(atomicService, always(({ history }) => isServiceLinearizable(object, history))),
+    mayAnswerAll: reachable(({ history }) =>
+      Object.values(history).reduce((sum, { completed }) => sum + completed.length, 0) === requests
+    ),
+  }
+}
 
 /**
  * No client has a pending operation in a terminal state.

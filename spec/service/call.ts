@@ -15,6 +15,7 @@ import {
   type RecordOf,
   type StateOf,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { fallibleService } from "../../src/service/index.ts"
 
 /**
@@ -86,10 +87,13 @@ export type FallibleVariables = {
 export const boundedOutages = (
   { always, infinitelyOften }: Pick<Language<FallibleVariables>, "always" | "infinitelyOften">,
   maxOutages: number,
-): Properties => ({
-  fewOutages: always(({ state: { service: { outages } } }) => 0 <= outages && outages <= maxOutages),
-  outagesEnd: infinitelyOften(({ isWell }) => isWell.service),
-})
+): Properties => {
+  validateLimits({ maxOutages })
+  return {
+    fewOutages: always(({ state: { service: { outages } } }) => 0 <= outages && outages <= maxOutages),
+    outagesEnd: infinitelyOften(({ isWell }) => isWell.service),
+  }
+}
 
 /**
  * Every call eventually gets an outcome.

@@ -18,6 +18,7 @@ import {
   type RecordOf,
   system,
 } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { type BreakerState, CallMessage, type callsThroughBreaker, callTimer } from "../../src/service/index.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { openCalls } from "./call.ts"
@@ -97,19 +98,26 @@ export const withCallGhosts = ({ definition }: Pick<ReturnType<typeof callsThrou
 export const breakerProperties = (
   { always }: Pick<Language<BreakerVariables>, "always">,
   failures: number,
-): Properties => ({
-  refusesWhileOpen: always(({ circuit, passed }) => circuit.breaker !== "open" || callsIn(passed.breaker) === 0),
-  oneProbe: always(({ circuit, passed }) => circuit.breaker !== "half-open" || callsIn(passed.breaker) <= 1),
-  learnsFromThese: always(({ circuit, passed }) => (circuit.breaker === "closed") === passed.breaker.failed < failures),
-})
+): Properties => {
+  validateLimits({ failures })
+  return {
+    refusesWhileOpen: always(({ circuit, passed }) => circuit.breaker !== "open" || callsIn(passed.breaker) === 0),
+    oneProbe: always(({ circuit, passed }) => circuit.breaker !== "half-open" || callsIn(passed.breaker) <= 1),
+    learnsFromThese: always(({ circuit, passed }) =>
+      (circuit.breaker === "closed") === passed.breaker.failed < failures
+    ),
+  }
+}
 
 /**
  * A witness that a closed breaker does not serialise calls: those of all callers can be outstanding concurrently.
  *
  * @category Circuit breaker
  */
-export const passesAll = ({ reachable }: Pick<Language<BreakerVariables>, "reachable">, callers: number): Reachable =>
-  reachable(({ circuit, passed }) => circuit.breaker === "closed" && callsIn(passed.breaker) === callers)
+export const passesAll = ({ reachable }: Pick<Language<BreakerVariables>, "reachable">, callers: number): Reachable => {
+  validateLimits({ callers })
+  return reachable(({ circuit, passed }) => circuit.breaker === "closed" && callsIn(passed.breaker) === callers)
+}
 
 /**
  * The cool-down timer is set exactly while the breaker is open, and each outstanding call has a timeout.

@@ -9,6 +9,7 @@
  */
 import type { Schema } from "effect"
 import type { CommonVariables, Language, Processes, Properties, RecordOf } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { KeyedAnswer } from "../../src/service/index.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 
@@ -106,18 +107,21 @@ export const effectPerClient = (
 export const keyedTimers = (
   language: TimerLanguage,
   { attempts, clients }: { readonly attempts: number; readonly clients: ReadonlyArray<string> },
-): Properties => ({
-  worksAwake: waits<{ readonly working: ReadonlyArray<unknown> }>(
-    language,
-    ["service"],
-    ({ working }) => working.length > 0 ? ["work"] : [],
-  ),
-  asksAgain: waits<{ readonly answer: KeyedAnswer | null; readonly attempts: number }>(
-    language,
-    clients,
-    (client) => isAnswered(client.answer) || client.attempts >= attempts ? [] : ["retry"],
-  ),
-})
+): Properties => {
+  validateLimits({ attempts })
+  return {
+    worksAwake: waits<{ readonly working: ReadonlyArray<unknown> }>(
+      language,
+      ["service"],
+      ({ working }) => working.length > 0 ? ["work"] : [],
+    ),
+    asksAgain: waits<{ readonly answer: KeyedAnswer | null; readonly attempts: number }>(
+      language,
+      clients,
+      (client) => isAnswered(client.answer) || client.attempts >= attempts ? [] : ["retry"],
+    ),
+  }
+}
 
 /**
  * Every client eventually gets a result, unless it stops permanently.

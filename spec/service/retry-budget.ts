@@ -7,6 +7,7 @@
  */
 import { Schema } from "effect"
 import { ghost, type GhostStep, type Language, type Properties, type RecordOf, system } from "../../src/index.ts"
+import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { maxCalls, type Retries, type retriesInChain } from "../../src/service/index.ts"
 import { openCalls } from "./call.ts"
 
@@ -49,6 +50,7 @@ export const tightLoadBound = (
   calls: number,
   chain: ReadonlyArray<Retries>,
 ): Properties => {
+  validateLimits({ calls })
   const bound = maxCalls(calls, chain)
   return {
     bounded: always((s) => s.asked.service <= bound),
@@ -70,6 +72,7 @@ export const retriesAddUp = (
   calls: number,
   chain: ReadonlyArray<Retries>,
 ) => {
+  validateLimits({ calls })
   const bound = chain.reduce((all, { attempts }) => all + attempts - 1, calls)
   return always((s) => s.asked.service <= bound)
 }

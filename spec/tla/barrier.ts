@@ -9,6 +9,7 @@
 import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The program counter of a process of {@link Barrier}: before the barrier (`b0`), or waiting at it (`b1`).
@@ -35,7 +36,7 @@ export type Barrier = { readonly pc: RecordOf<number, typeof BarrierPc> }
  */
 export const Barrier = (constants: { readonly processes: number }): Model<Barrier> => {
   const { processes } = knownOptions("Barrier", constants, ["processes"])
-  const P = range(1, processes)
+  const P = range(1, wholeNumber("processes", processes))
   const { action, model, step } = variables({ pc: record(P, BarrierPc) })
   return model({
     name: "Barrier",

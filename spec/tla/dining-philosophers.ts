@@ -14,6 +14,7 @@
 import { Schema } from "effect"
 import { fair, type Model, range, record, type RecordOf, struct, type StructOf, variables } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 
 /**
  * The program counter of a philosopher of {@link DiningPhilosophers}.
@@ -48,7 +49,7 @@ export const DiningPhilosophers = (
   constants: { readonly philosophers: number },
 ): Model<DiningPhilosophers> => {
   const { philosophers } = knownOptions("DiningPhilosophers", constants, ["philosophers"])
-  const P = range(1, philosophers)
+  const P = range(1, wholeNumber("philosophers", philosophers))
   const right = (p: number): number => p === philosophers ? 1 : p + 1
   const left = (p: number): number => p === 1 ? philosophers : p - 1
   const { action, always, infinitelyOften, model } = variables({

@@ -1,16 +1,24 @@
 import { describe, expect, it } from "vitest"
-import { Huang, Paxos, StandardRaft } from "../../spec/tla/index.ts"
-import { haproxyRounds } from "../../src/balance/index.ts"
+import { probedByEnvoy } from "../../spec/balance/index.ts"
+import { boundedDecisionRequests } from "../../spec/commit/index.ts"
+import { answers } from "../../spec/consensus/index.ts"
+import { tokensGranted } from "../../spec/lock/index.ts"
+import { replicatedService } from "../../spec/replication/index.ts"
+import { boundedOutages } from "../../spec/service/index.ts"
+import { Barrier, Huang, Paxos, StandardRaft } from "../../spec/tla/index.ts"
+import { envoyHealthCheck, haproxyRounds } from "../../src/balance/index.ts"
 import { paxosCommit, presumedAbort, threePhaseCommit, twoPhaseCommit } from "../../src/commit/index.ts"
 import { majority, paxosProposer } from "../../src/consensus/index.ts"
 import { countingSemaphore } from "../../src/history/objects/counting-semaphore.ts"
-import { clock, fifo, names, range, register, subsets } from "../../src/index.ts"
+import { clock, fifo, names, range, register, subsets, variables } from "../../src/index.ts"
 import { redlockClient, ricartAgrawalaNode } from "../../src/lock/index.ts"
 import { heartbeatSender, raftClient, raftServer } from "../../src/replication/index.ts"
 
 const commit = { participants: 1, network: fifo(), maxDecisionRequests: 1 }
 const proposer = { value: "v", index: 0, proposers: 1, quorums: majority(["a"]) }
 const server = { self: "s1", servers: ["s1"], clients: [], object: register(0) }
+const language: any = variables({})
+const thresholds = { healthyThreshold: 2, unhealthyThreshold: 2 }
 
 describe.each<[string, (size: number) => unknown]>([
   ["names", (size) => names("n", size)],
@@ -29,6 +37,16 @@ describe.each<[string, (size: number) => unknown]>([
   ["haproxyRounds", haproxyRounds],
   ["countingSemaphore", countingSemaphore],
   ["Paxos", (ballots) => Paxos({ acceptors: 1, values: 1, ballots })],
+  ["Barrier", (processes) => Barrier({ processes })],
+  ["answers", (requests) => answers(language, { requests })],
+  ["boundedDecisionRequests", (limit) => boundedDecisionRequests(language, { p1: "coordinator" }, limit)],
+  ["boundedOutages", (outages) => boundedOutages(language, outages)],
+  [
+    "probedByEnvoy",
+    (healthyThreshold) => probedByEnvoy(envoyHealthCheck(thresholds), { ...thresholds, healthyThreshold }),
+  ],
+  ["replicatedService", (requests) => replicatedService(language, { object: register(0), requests })],
+  ["tokensGranted", (requests) => tokensGranted(language, ["c1"], requests)],
   ["Huang", (parts) => Huang({ processes: 1, parts })],
   ["StandardRaft", (elections) => StandardRaft({ servers: 1, values: 1, restarts: 0, elections })],
 ])("%s", (_, define) => {
