@@ -160,6 +160,11 @@ describe("checkSuite", () => {
     expect(Effect.runSync(checkSuite(counters(3)))).toHaveLength(2)
   })
 
+  it("fails if every configuration is long, and so none was checked", () => {
+    const configurations = counters(3).configurations.map((one) => ({ ...one, long: true }))
+    expect(failureOf(checkSuite({ ...counters(3), configurations }))).toContain("pass { all: true }")
+  })
+
   it("fails where a model cannot be built", () => {
     const [broken] = counters(3).configurations
     const model = () => {
