@@ -135,7 +135,7 @@ export class MissingVariable extends Data.TaggedError("MissingVariable")<{
 }
 
 /**
- * A property or a constraint returned a value that is not a boolean, or used a liveness property as one.
+ * A property or a constraint returned a value that is not a boolean, or used another property as one.
  *
  * @category Errors
  */

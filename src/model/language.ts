@@ -22,7 +22,7 @@ import type { FairGroups } from "./properties/fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.ts"
 import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./properties/property.ts"
 import { invalid, withKnownKeys } from "./validation/definition.ts"
-import { rejectNested } from "./validation/predicates.ts"
+import { noted, rejectNested } from "./validation/predicates.ts"
 import { show } from "./values/show.ts"
 import type {
   ElementOf,
@@ -405,15 +405,15 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
   },
   always: (first: DependentParameters | Run, second?: Run): Always => {
     const [parameters, holds] = parameterised("always", first, second)
-    return { kind: "always", about: "states", sought: "counterexample", parameters, holds }
+    return noted({ kind: "always", about: "states", sought: "counterexample", parameters, holds })
   },
   step: (first: DependentParameters | Step["holds"], second?: Step["holds"]): Step => {
     const [parameters, holds] = parameterised("step", first, second)
-    return { kind: "step", about: "steps", sought: "counterexample", parameters, holds }
+    return noted({ kind: "step", about: "steps", sought: "counterexample", parameters, holds })
   },
   reachable: (first: DependentParameters | Run, second?: Run): Reachable => {
     const [parameters, holds] = parameterised("reachable", first, second)
-    return { kind: "reachable", about: "states", sought: "example", parameters, holds }
+    return noted({ kind: "reachable", about: "states", sought: "example", parameters, holds })
   },
   ...livenessLanguage<V>(),
   deadlockFree: (mayEnd = () => false, { faults = "stuck", stutters = "stuck" } = {}): DeadlockFree => {

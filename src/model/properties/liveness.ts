@@ -17,7 +17,7 @@
 import type { AnyState, Arguments, DependentParameters, ParametersOf } from "../actions/action.ts"
 import { isEach, isParameter } from "../actions/parameter.ts"
 import { invalid } from "../validation/definition.ts"
-import { rejectNested } from "../validation/predicates.ts"
+import { noted, rejectNested } from "../validation/predicates.ts"
 import type { State, Variables } from "../variables/variable.ts"
 
 /**
@@ -217,14 +217,6 @@ const rejectEachParameters = (kind: LivenessKind, parameters: DependentParameter
   )
 }
 
-let latest: Liveness | undefined
-
-/**
- * The liveness property that was created last. If that changes while a predicate runs, the predicate has used one as a
- * boolean, which its result need not show: `nodes.every((node) => eventually(…))` is simply true.
- */
-export const latestLiveness = (): Liveness | undefined => latest
-
 /** Builds a liveness property from the arguments of its constructor. */
 const livenessProperty = (kind: LivenessKind, args: ReadonlyArray<unknown>): Liveness => {
   rejectNested(kind, args)
@@ -237,14 +229,14 @@ const livenessProperty = (kind: LivenessKind, args: ReadonlyArray<unknown>): Liv
   }
   rejectEachParameters(kind, parameters as DependentParameters)
   const [first, last] = [predicates[0], predicates.at(-1)] as readonly [Holds, Holds]
-  return latest = {
+  return noted({
     kind,
     about: "cycles",
     sought: "counterexample",
     parameters: parameters as DependentParameters,
     holds: last,
     ...(arity === 2 && { after: first }),
-  }
+  })
 }
 
 /** The constructors of liveness properties. */

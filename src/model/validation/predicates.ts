@@ -20,6 +20,17 @@ export const rejectNested = (constructor: string, args: ReadonlyArray<unknown>):
   throw invalid(`${constructor}(…) takes a function of the state, but is given ${inner.kind}(…); ${advice}`)
 }
 
+let latest: object | undefined
+
+/** Returns a new property, and records it for {@link latestProperty}. */
+export const noted = <const P extends object>(property: P): P => latest = property
+
+/**
+ * The property that was created last. If that changes while a predicate runs, the predicate has used one as a boolean,
+ * which its result need not show: `nodes.every((node) => eventually(…))` is simply true.
+ */
+export const latestProperty = (): object | undefined => latest
+
 /**
  * Whether the result of a guard is truthy. A promise, an Effect, an `Option` or a function always is, so it is rejected.
  *

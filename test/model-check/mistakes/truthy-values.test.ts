@@ -70,6 +70,14 @@ describe("a nested property", () => {
     expect(await errorOf(() => counter({ properties: { nested } }))).toContain("uses eventually(…) as a boolean")
   })
 
+  it.each([
+    ["uses always(…) as a boolean", () => always(p)],
+    ["uses reachable(…) as a boolean", () => reachable(p)],
+    ["implies(…) takes two functions", () => implies(true as any, false as any)],
+  ])("is an error within a quantifier: %s", async (message, inner) => {
+    expect(await errorOf(() => counter({ properties: { nested: always(() => [1].every(inner)) } }))).toContain(message)
+  })
+
   it("ends a direct walk, so that the compiled model reports it", () => {
     const walker = new DirectWalker({
       processes: [],
