@@ -5,40 +5,19 @@
  *
  * @module
  */
-import type { Session } from "./execution/execution.ts"
-import type { Findings } from "./findings.ts"
-import type { OpenFact } from "./scheduling/facts.ts"
-import type { Settings } from "./scheduling/options.ts"
+import { type Main, type Pass, type Searched, withUnfinished } from "./pass.ts"
 import { Failures } from "./search/failures.ts"
 import { parseToken } from "./search/replay-token.ts"
-import { type Prelude, type Searched, withUnfinished } from "./split-writes.ts"
 import { near } from "./stale-tokens.ts"
 
-/** The steps of such a search: a share of those of the first search, but at least `floor`. */
-const BUDGET = { share: 1 / 5, floor: 1_000 }
-
-/** The option that declares the strict value of each fact. */
-const STRICT: { readonly [Fact in OpenFact]: string } = {
-  ordered: "{ ordered: false }",
-  sharedPool: "{ shared: true }",
-  sharedClient: "{ shared: true }",
-  resend: "{ resend: true }",
-}
-
-/** For each fact: the condition under which its strict value is right, and the lines that declare its values. */
-const QUESTIONS: { readonly [Fact in OpenFact]: (name: string) => string } = {
-  ordered: (name) =>
-    `a call of ${name} can overtake an earlier one of its process, as in a pool. If so, give its world.remote ` +
-    "{ ordered: false }, and otherwise { ordered: true }",
-  sharedPool: (name) =>
-    `the processes share the pool of ${name}, as the requests of one program do. If so, give world.postgres ` +
-    "{ shared: true }, and otherwise { shared: false }",
-  sharedClient: (name) =>
-    `the processes share one connection to ${name}, and so one WATCH. If so, give world.redis { shared: true }, and ` +
-    "otherwise { shared: false }",
-  resend: (name) =>
-    `ioredis sends a command to ${name} again after a lost message, as its options say. If so, give world.redis ` +
-    "{ resend: true }, and otherwise { resend: false }",
+/** What a pass with a strict value asks if it fails. */
+export interface Question {
+  /** Names the pass, in case it ends with an error. */
+  readonly title: string
+  /** Completes "the verdict depends on whether", and shows the lines that declare each value. */
+  readonly condition: string
+  /** The steps in which the failure is sought under the lenient value. */
+  readonly maxTotalSteps: number
 }
 
 /** The lines that show how a search has failed, if it has. It may have ended before it could repeat its violation. */
@@ -49,41 +28,24 @@ const failureOf = ({ findings, progress }: Searched): ReadonlyArray<string> | un
   return findings?.isSuspect ? [reason!] : undefined
 }
 
-/**
- * Adds a search for each open fact to the earlier findings, if a test could accept them.
- *
- * @param again - searches the same scenario with other settings.
- */
-export const withOpenFacts = async (
-  first: Findings,
-  { assumptions, fixture: { knowledge }, settings }: Session,
-  again: (change: Partial<Settings>, prelude?: Prelude) => Promise<Searched>,
-): Promise<Findings> => {
-  const { isSuspect, passed, result: { replay: _, ...result } } = first
-  // A kit has open facts of its own.
-  if (isSuspect || passed === 0 || assumptions.isOfKit) return first
-  const maxTotalSteps = Math.max(BUDGET.floor, Math.ceil(result.steps * BUDGET.share))
-  let findings = first
-  for (const [fact, names] of assumptions.openFacts) {
-    knowledge.learn({ strictFact: fact })
-    // A shared pool depends on the order of all steps.
-    const searched = await again({ maxTotalSteps, isolated: settings.isolated && fact !== "sharedPool" })
-    knowledge.learn({ strictFact: undefined })
-    const { replay, violation } = searched.findings?.result ?? {}
-    // That search has tried other schedules than the first, so it may have found a bug that the fact has no part in.
-    if (violation !== undefined && replay !== undefined && result.verdict !== "holds") {
-      const { findings: lenient } = await again({ maxTotalSteps }, near(parseToken(replay)))
-      if (lenient?.result.violation !== undefined) return lenient
-    }
-    const [failure, remotes] = [failureOf(searched), [...names].join(" or ")]
-    if (failure !== undefined) {
-      const reason = `the verdict depends on whether ${QUESTIONS[fact](remotes)}`
-      const report = [`incomplete: ${reason}.`, "If so, this schedule fails:", ...failure].join("\n")
-      return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isSuspect: true }
-    }
-    if (searched.findings === undefined) {
-      findings = withUnfinished(findings, `The search with ${STRICT[fact]} for ${remotes}`, searched.error)
-    }
+/** Whether a test could accept the findings of the main pass. A kit has open facts of its own. */
+export const mayAsk = ({ isSuspect, passed, session }: Main): boolean =>
+  !isSuspect && passed > 0 && !session.assumptions.isOfKit
+
+/** A failure of the pass leaves the verdict open, and the result asks for the fact. */
+export const asQuestion = (questionOf: (main: Main) => Question): Pass["failure"] => async (first, search, main) => {
+  const { replay: _, ...result } = first.result
+  const searched = await search()
+  const { condition, maxTotalSteps, title } = questionOf(main)
+  const { replay, violation } = searched.findings?.result ?? {}
+  // That pass has tried other schedules than the main one, so it may have found a bug that the fact has no part in.
+  if (violation !== undefined && replay !== undefined && result.verdict !== "holds") {
+    const { findings: lenient } = await main.again("main", { maxTotalSteps }, near(parseToken(replay)))
+    if (lenient?.result.violation !== undefined) return lenient
   }
-  return findings
+  const failure = failureOf(searched)
+  if (failure === undefined) return searched.findings ? first : withUnfinished(first, title, searched.error)
+  const reason = `the verdict depends on whether ${condition}`
+  const report = [`incomplete: ${reason}.`, "If so, this schedule fails:", ...failure].join("\n")
+  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isSuspect: true }
 }

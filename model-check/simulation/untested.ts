@@ -5,6 +5,7 @@
  */
 import { Struct } from "effect"
 import type { SimulationWarning } from "./base/simulation-warning.ts"
+import { splitsWrites } from "./scheduling/facts.ts"
 import { FAULTS } from "./scheduling/options.ts"
 import type { Progress } from "./search/progress.ts"
 
@@ -39,6 +40,6 @@ export const warningsOfSearch = (progress: Progress, limit: string | undefined):
   const vacuity = passed > 0 && (assumptions.isDisconnected || !hasFibers) ? assumptions.warning : undefined
   const all = [...vacuity ? [vacuity] : [], ...warnings.list(true), ...unusedBudgets(progress, limit)]
   // A kit judges the coverage of all its searches together, and the second search is only a sample.
-  const isJudged = passed > 0 && !assumptions.isOfKit && !facts.splitsWrites
+  const isJudged = passed > 0 && !assumptions.isOfKit && !splitsWrites(facts)
   return isJudged ? all : all.map((warning) => Struct.omit(warning, ["prevents"]))
 }

@@ -10,6 +10,7 @@
 import { describe, expect, it, onTestFinished } from "vitest"
 import { invalid } from "../../../model-check/simulation/base/simulation-error.ts"
 import { currentExecution } from "../../../model-check/simulation/execution/execution.ts"
+import { splitsWrites } from "../../../model-check/simulation/scheduling/facts.ts"
 import { long } from "../../support/slow.ts"
 import { useServers } from "../packages/seam/servers.ts"
 import {
@@ -39,7 +40,7 @@ const MAX_EXECUTIONS = 150
 const search = async (program: PooledProgram, isShared: boolean, isolated: boolean, maxExecutions = MAX_EXECUTIONS) => {
   const outcomes = new Set<string>()
   const result = await explore(async (world) => {
-    if (currentExecution().facts.splitsWrites) throw invalid("the second search uses no reduction, so it is left out")
+    if (splitsWrites(currentExecution().facts)) throw invalid("the second search uses no reduction, so it is left out")
     await real.sql.query(RESET)
     const logs = await startRequests(world, program, real, isShared)
     return async () => {

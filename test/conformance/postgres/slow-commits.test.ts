@@ -10,6 +10,7 @@ import { runKit } from "../../../model-check/conformance/kit/kit.ts"
 import { settingsOf } from "../../../model-check/conformance/kit/options.ts"
 import { currentExecution } from "../../../model-check/simulation/execution/execution.ts"
 import { assertSimulation, type Scenario, simulate, type World } from "../../../model-check/simulation/index.ts"
+import { splitsWrites } from "../../../model-check/simulation/scheduling/facts.ts"
 import { LIMITS, urlOf, usePostgres } from "./database.ts"
 
 const newPool = usePostgres("create table hits as select 0 as count; create table events (id serial, author text)")
@@ -135,7 +136,7 @@ describe("under repeatable read", () => {
 })
 
 describe("a failure of the second search is no pass", () => {
-  const isSplit = (): boolean => currentExecution().facts.splitsWrites
+  const isSplit = (): boolean => splitsWrites(currentExecution().facts)
 
   const failingOnce = (): Scenario => {
     let failures = 0

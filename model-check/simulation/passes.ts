@@ -1,0 +1,99 @@
+/**
+ * The plan of a search. The *main* pass tries every schedule under the test's options, for at most `maxSeconds`. Long
+ * delays are searched beside it, with as much time again, since a poller may keep it from ending (`search/exhaustive.ts`).
+ *
+ * Some behaviours would multiply its schedules. Each gets a short pass of its own, in the order of {@link PASSES}, until
+ * one fails. Only a failure of such a pass counts, so its limits never change the verdict.
+ *
+ * @module
+ */
+import type { Findings } from "./findings.ts"
+import { asQuestion, mayAsk, type Question } from "./open-facts.ts"
+import type { Main, Pass } from "./pass.ts"
+import type { OpenOption } from "./scheduling/facts.ts"
+import { searchSlowCommits } from "./search/slow-commits.ts"
+import { asViolation, whySkipped, withSkipped } from "./split-writes.ts"
+
+/** The steps of a pass: a fifth of those of the main one, but at least `floor`. */
+const shareOf = ({ result }: Main, floor: number): number => Math.max(floor, Math.ceil(result.steps / 5))
+
+/** A complete search may be tiny, above all with the reduction. */
+const hasFloor = ({ isOneOfMany, result }: Main): boolean => result.verdict === "holds" && !isOneOfMany
+
+/** A pass that splits the statements of PostgreSQL, if the main one has seen such writes. */
+const splitting = (name: Pass["name"], writes: "hasLoneWrites" | "hasBatches", sought: string): Pass => ({
+  name,
+  applies: (main) => main.session.fixture.knowledge.facts[writes] === true && whySkipped(main) === undefined,
+  settings: (main) => ({
+    maxExecutions: 50,
+    // The floor is twice what a race of three processes has needed.
+    maxTotalSteps: shareOf(main, hasFloor(main) ? 250 : 0),
+    // The reduction does not know what a commit depends on.
+    isolated: false,
+  }),
+  // An execution of a swarm search needs a sample.
+  prelude: (main) =>
+    main.session.settings.search === "swarm" ? undefined : (progress) => searchSlowCommits(progress, hasFloor(main)),
+  failure: asViolation(`The second search, for ${sought},`),
+})
+
+/** A pass with the strict value of an option that the scenario omits, if the main one has relied on the lenient value. */
+const strict = (name: OpenOption, value: string, condition: (remotes: string) => string): Pass => ({
+  name,
+  applies: (main) => mayAsk(main) && main.session.assumptions.openFacts.has(name),
+  settings: (main) => ({
+    maxTotalSteps: shareOf(main, 1_000),
+    // A shared pool depends on the order of all steps.
+    isolated: main.session.settings.isolated && name !== "sharedPool",
+  }),
+  failure: asQuestion((main): Question => {
+    const remotes = [...main.session.assumptions.openFacts.get(name)!].join(" or ")
+    const maxTotalSteps = shareOf(main, 1_000)
+    return { title: `The search with ${value} for ${remotes}`, condition: condition(remotes), maxTotalSteps }
+  }),
+})
+
+const PASSES: ReadonlyArray<Pass> = [
+  splitting("splitWrites", "hasLoneWrites", "races within one statement"),
+  splitting("pausedBatches", "hasBatches", "deadlocks of batches"),
+  strict(
+    "ordered",
+    "{ ordered: false }",
+    (name) =>
+      `a call of ${name} can overtake an earlier one of its process, as in a pool. If so, give its world.remote ` +
+      "{ ordered: false }, and otherwise { ordered: true }",
+  ),
+  strict(
+    "sharedPool",
+    "{ shared: true }",
+    (name) =>
+      `the processes share the pool of ${name}, as the requests of one program do. If so, give world.postgres ` +
+      "{ shared: true }, and otherwise { shared: false }",
+  ),
+  strict(
+    "sharedClient",
+    "{ shared: true }",
+    (name) =>
+      `the processes share one connection to ${name}, and so one WATCH. If so, give world.redis { shared: true }, and ` +
+      "otherwise { shared: false }",
+  ),
+  strict(
+    "resend",
+    "{ resend: true }",
+    (name) =>
+      `ioredis sends a command to ${name} again after a lost message, as its options say. If so, give world.redis ` +
+      "{ resend: true }, and otherwise { resend: false }",
+  ),
+]
+
+/** Adds the passes that apply to the findings of the main one. */
+export const withPasses = async (first: Findings, context: Omit<Main, keyof Findings>): Promise<Findings> => {
+  if (first.result.violation || first.excused) return first
+  const main = { ...first, ...context }
+  let findings = withSkipped(first, main)
+  for (const { failure, name, prelude, settings } of PASSES.filter(({ applies }) => applies(main))) {
+    findings = await failure(findings, () => main.again(name, settings(main), prelude?.(main)), main)
+    if (findings.result.violation || findings.isSuspect) break
+  }
+  return findings
+}
