@@ -5,6 +5,7 @@
  *
  * @module
  */
+import type { Findings } from "./findings.ts"
 import { type Main, type Pass, type Searched, withUnfinished } from "./pass.ts"
 import { Failures } from "./search/failures.ts"
 import { parseToken } from "./search/replay-token.ts"
@@ -21,11 +22,19 @@ export interface Question {
 }
 
 /** The lines that show how a search has failed, if it has. It may have ended before it could repeat its violation. */
-const failureOf = ({ findings, progress }: Searched): ReadonlyArray<string> | undefined => {
+export const failureOf = ({ findings, progress }: Searched): ReadonlyArray<string> | undefined => {
   const { schedule = [], reason, violation } = findings?.result ?? {}
   const seen = findings ? violation ?? findings.excused : progress.session.fixture.part(Failures).violation
   if (seen !== undefined) return [...schedule, seen.message]
   return findings?.isSuspect ? [reason!] : undefined
+}
+
+/** Leaves the verdict open, because a schedule fails under a condition. */
+export const withQuestion = (first: Findings, condition: string, failure: ReadonlyArray<string>): Findings => {
+  const { replay: _, ...result } = first.result
+  const reason = `the verdict depends on whether ${condition}`
+  const report = [`incomplete: ${reason}.`, "If so, this schedule fails:", ...failure].join("\n")
+  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isSuspect: true }
 }
 
 /** Whether a test could accept the findings of the main pass. A kit has open facts of its own. */
@@ -34,18 +43,15 @@ export const mayAsk = ({ isSuspect, passed, session }: Main): boolean =>
 
 /** A failure of the pass leaves the verdict open, and the result asks for the fact. */
 export const asQuestion = (questionOf: (main: Main) => Question): Pass["failure"] => async (first, search, main) => {
-  const { replay: _, ...result } = first.result
   const searched = await search()
   const { condition, maxTotalSteps, title } = questionOf(main)
   const { replay, violation } = searched.findings?.result ?? {}
   // That pass has tried other schedules than the main one, so it may have found a bug that the fact has no part in.
-  if (violation !== undefined && replay !== undefined && result.verdict !== "holds") {
+  if (violation !== undefined && replay !== undefined && first.result.verdict !== "holds") {
     const { findings: lenient } = await main.again("main", { maxTotalSteps }, near(parseToken(replay)))
     if (lenient?.result.violation !== undefined) return lenient
   }
   const failure = failureOf(searched)
   if (failure === undefined) return searched.findings ? first : withUnfinished(first, title, searched.error)
-  const reason = `the verdict depends on whether ${condition}`
-  const report = [`incomplete: ${reason}.`, "If so, this schedule fails:", ...failure].join("\n")
-  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isSuspect: true }
+  return withQuestion(first, condition, failure)
 }

@@ -27,6 +27,8 @@ export interface Main extends Findings {
   readonly session: Session
   /** Whether it belongs to a kit, which runs too many searches to give each pass a floor. */
   readonly isOneOfMany: boolean
+  /** Present if it has stopped early. This runs the whole search instead, with all its time and passes. */
+  readonly searchWhole: (() => Promise<Findings>) | undefined
   /** Searches the same scenario under the rules of a pass, and with other settings. */
   readonly again: (pass: PassName, change: Partial<Settings>, prelude?: Prelude) => Promise<Searched>
 }

@@ -2,15 +2,19 @@
  * The plan of a search. The *main* pass tries every schedule under the test's options, for at most `maxSeconds`. Long
  * delays are searched beside it, with as much time again, since a poller may keep it from ending (`search/exhaustive.ts`).
  *
+ * If the main pass cannot finish, and the test does not state `isolated`, it stops early for {@link REDUCED}. Unless that
+ * pass fails or holds, the main one starts again with all its time.
+ *
  * Some behaviours would multiply its schedules. Each gets a short pass of its own, in the order of {@link PASSES}, until
  * one fails. Only a failure of such a pass counts, so its limits never change the verdict.
  *
  * @module
  */
 import type { Findings } from "./findings.ts"
+import { asViolationOrAdvice } from "./isolation.ts"
 import { asQuestion, mayAsk, type Question } from "./open-facts.ts"
 import type { Main, Pass } from "./pass.ts"
-import type { OpenOption } from "./scheduling/facts.ts"
+import { isObstacle, type OpenOption } from "./scheduling/facts.ts"
 import { searchSlowCommits } from "./search/slow-commits.ts"
 import { asViolation, whySkipped, withSkipped } from "./split-writes.ts"
 
@@ -53,6 +57,16 @@ const strict = (name: OpenOption, value: string, condition: (remotes: string) =>
   }),
 })
 
+/** The rules of the main pass, with the reduction. */
+const REDUCED: Pass = {
+  name: "main",
+  applies: mayAsk,
+  // The main pass has taken about two seconds.
+  settings: ({ result }) => ({ isolated: true, maxTotalSteps: 4 * result.steps }),
+  prelude: () => async ({ facts }) => isObstacle(facts.sharing) ? { limit: "the reduction is off" } : undefined,
+  failure: asViolationOrAdvice,
+}
+
 const PASSES: ReadonlyArray<Pass> = [
   splitting("splitWrites", "hasLoneWrites", "races within one statement"),
   splitting("pausedBatches", "hasBatches", "deadlocks of batches"),
@@ -86,14 +100,25 @@ const PASSES: ReadonlyArray<Pass> = [
   ),
 ]
 
+const withPass = (findings: Findings, { failure, name, prelude, settings }: Pass, main: Main): Promise<Findings> =>
+  failure(findings, () => main.again(name, settings(main), prelude?.(main)), main)
+
+const hasFailed = ({ isSuspect, result }: Findings): boolean => result.violation !== undefined || isSuspect === true
+
 /** Adds the passes that apply to the findings of the main one. */
 export const withPasses = async (first: Findings, context: Omit<Main, keyof Findings>): Promise<Findings> => {
   if (first.result.violation || first.excused) return first
   const main = { ...first, ...context }
-  let findings = withSkipped(first, main)
-  for (const { failure, name, prelude, settings } of PASSES.filter(({ applies }) => applies(main))) {
-    findings = await failure(findings, () => main.again(name, settings(main), prelude?.(main)), main)
-    if (findings.result.violation || findings.isSuspect) break
+  let findings = first
+  if (main.searchWhole !== undefined) {
+    if (REDUCED.applies(main)) findings = await withPass(first, REDUCED, main)
+    if (findings === first) return main.searchWhole()
+    if (hasFailed(findings)) return findings
+  }
+  findings = withSkipped(findings, main)
+  for (const pass of PASSES.filter(({ applies }) => applies(main))) {
+    findings = await withPass(findings, pass, main)
+    if (hasFailed(findings)) break
   }
   return findings
 }

@@ -17,6 +17,12 @@ const BATCH = 64
 /** Real milliseconds since an arbitrary instant. */
 export const realTime = (): number => Number(hrtime()) / 1e6
 
+/** The milliseconds for which this thread has used a processor. */
+export const cpuTime = (): number => {
+  const { system, user } = process.threadCpuUsage()
+  return (user + system) / 1_000
+}
+
 /** Runs tasks in turns of the real event loop, so that microtasks settle between them. */
 export class EventLoop {
   #scheduled = 0
