@@ -10,11 +10,13 @@
  *
  * @module
  */
+import { SLOW_CALL } from "./execution/near-timers.ts"
 import type { Findings } from "./findings.ts"
 import { asViolationOrAdvice } from "./isolation.ts"
 import { asQuestion, mayAsk, type Question } from "./open-facts.ts"
 import type { Main, Pass } from "./pass.ts"
 import { isObstacle, type OpenOption } from "./scheduling/facts.ts"
+import { searchSlowCalls } from "./search/slow-calls.ts"
 import { searchSlowCommits } from "./search/slow-commits.ts"
 import { asViolation, whySkipped, withSkipped } from "./split-writes.ts"
 
@@ -67,6 +69,31 @@ const REDUCED: Pass = {
   failure: asViolationOrAdvice,
 }
 
+/** A test that has a `maxDelay` for its pauses has said that nothing takes longer. */
+const latencyOf = ({ session }: Main): number => Math.min(SLOW_CALL, session.settings.faults.maxDelay)
+
+/** One call outlasts a timer, if the test says nothing about `late`. Kits and swarm searches choose their own delays. */
+const slowCalls: Pass = {
+  name: "slowCalls",
+  applies: (main) => {
+    const { assumptions, settings: { faults, search, statesLate } } = main.session
+    return mayAsk(main) && !statesLate && faults.late === 0 && search !== "swarm" && assumptions.nearTimers.hasOverlap
+  },
+  settings: (main) => ({
+    faults: { ...main.session.settings.faults, late: 1, maxDelay: latencyOf(main) },
+    prolongsDelays: false,
+    maxTotalSteps: shareOf(main, 2_000),
+    isolated: false,
+  }),
+  prelude: () => searchSlowCalls,
+  failure: asQuestion((main) => ({
+    title: "The search with slow calls",
+    condition: `a call can take up to ${latencyOf(main)} ms, so that a timer fires meanwhile. If so, add the option ` +
+      `{ faults: { late: 1, maxDelay: ${latencyOf(main)} } }, and otherwise { faults: { late: 0 } }`,
+    maxTotalSteps: shareOf(main, 1_000),
+  })),
+}
+
 const PASSES: ReadonlyArray<Pass> = [
   splitting("splitWrites", "hasLoneWrites", "races within one statement"),
   splitting("pausedBatches", "hasBatches", "deadlocks of batches"),
@@ -98,6 +125,7 @@ const PASSES: ReadonlyArray<Pass> = [
       `ioredis sends a command to ${name} again after a lost message, as its options say. If so, give world.redis ` +
       "{ resend: true }, and otherwise { resend: false }",
   ),
+  slowCalls,
 ]
 
 const withPass = (findings: Findings, { failure, name, prelude, settings }: Pass, main: Main): Promise<Findings> =>

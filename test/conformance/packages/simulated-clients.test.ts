@@ -388,7 +388,7 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
         if (adds) {
           world.process("writer", () => sleep(5).then(() => send("XADD", "key", "*", "f", "new")))
         }
-      })
+      }, { faults: { late: 0 } })
     expect((await reader(true)).verdict).toBe("holds")
     expect((await reader(false)).report).toMatch(/deadlock[^]*reader waits for redis: XREAD BLOCK 0/)
   })

@@ -16,14 +16,14 @@ import {
 /** A scenario that writes a log. */
 export type Logging = (world: World, log: (entry: unknown) => void) => unknown
 
-/** All the logs that a scenario can write. It must hold. */
+/** All the logs that a scenario can write. It must hold. Calls take no time, unless the faults say so. */
 export const logsOf = async (faults: FaultBudgets, setUp: Logging): Promise<Array<string>> => {
   const logs = new Set<string>()
   const { report } = await simulate(async (world) => {
     const log: Array<unknown> = []
     await setUp(world, (entry) => void log.push(entry))
     return () => void logs.add(log.join(" "))
-  }, { faults })
+  }, { faults: { late: 0, ...faults } })
   expect(report).toMatch(/^holds/)
   return [...logs].toSorted()
 }
