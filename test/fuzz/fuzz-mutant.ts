@@ -5,9 +5,9 @@
  * @module
  */
 import { json } from "node:stream/consumers"
-import { ProfileFuzzer } from "../../model-check/engine/walk/profile-fuzzer.ts"
 import { draw } from "../../model-check/engine/walk/random.ts"
 import { RenewingWalker } from "../../model-check/engine/walk/renewing-walker.ts"
+import { SystemFuzzer } from "../../model-check/engine/walk/system-fuzzer.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { isModelError } from "../../src/model/errors.ts"
 import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
@@ -33,7 +33,7 @@ const fuzz = async ({ file, seconds, suites, text }: MutantTrial): Promise<strin
       const unreached = new Set(
         Object.keys(model.properties).filter((one) => model.properties[one].sought === "example"),
       )
-      return [{ ...expected.fuzz, name, unreached, fuzzer: new ProfileFuzzer(model, new RenewingWalker(model)) }]
+      return [{ ...expected.fuzz, name, unreached, fuzzer: new SystemFuzzer(model, new RenewingWalker(model)) }]
     })
   let made = 0
   for (; cpuSeconds() < seconds; made++) {

@@ -3,9 +3,9 @@
  * must find each fault that a release had.
  */
 import { describe, expect, it } from "vitest"
-import { ProfileFuzzer } from "../../model-check/engine/walk/profile-fuzzer.ts"
 import { draw } from "../../model-check/engine/walk/random.ts"
 import { RenewingWalker } from "../../model-check/engine/walk/renewing-walker.ts"
+import { SystemFuzzer } from "../../model-check/engine/walk/system-fuzzer.ts"
 import type { Row } from "../../model-check/suite-definition/suite.ts"
 import { withoutProperties } from "../../model-check/suite-definition/witness.ts"
 import { fuzzedServices } from "../../model-check/suites/consensus/multi-paxos/fuzzed.ts"
@@ -23,7 +23,7 @@ const violationOf = ({ constants, expected, model }: Row<any>, property: string)
   const built = orderIndependent(
     withoutProperties(whole, Object.keys(whole.properties).filter((name) => name !== property)),
   )
-  const fuzzer = new ProfileFuzzer(built, new RenewingWalker(built))
+  const fuzzer = new SystemFuzzer(built, new RenewingWalker(built))
   for (let walk = 0; walk < walks; walk++) {
     const { violation } = fuzzer.walk(draw(seed, walk, 2 ** 32), depth, () => false)
     if (violation !== undefined) return violation.property

@@ -22,9 +22,9 @@
 import type { AnyModel } from "../../../src/model/model.ts"
 import { isCheckedDirectly, obstacleToDirectWalks } from "./direct-walker.ts"
 import { Fuzzer } from "./fuzzer.ts"
-import { ProfileFuzzer, type ProfileWalk } from "./profile-fuzzer.ts"
 import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
+import { type FuzzedWalk, SystemFuzzer } from "./system-fuzzer.ts"
 import type { WalkerOptions } from "./walker.ts"
 
 /**
@@ -43,7 +43,7 @@ const WARM_UP_MISSES = 300
  */
 const STEPS_PER_MISS = 200
 /**
- * Lets faults occur throughout a direct walk. `ProfileFuzzer` normally confines them to the first third. At the default
+ * Lets faults occur throughout a direct walk. `SystemFuzzer` normally confines them to the first third. At the default
  * depth, that third is too short for most faults to start.
  */
 const FAULTY_SHARE = 1
@@ -54,7 +54,7 @@ export const isAdaptable = (model: AnyModel): boolean =>
 
 /** Makes the walks of one fuzzing run, for a model that {@link isAdaptable}. */
 export class AdaptiveFuzzer {
-  readonly profiles: ProfileFuzzer
+  readonly systemFuzzer: SystemFuzzer
   readonly #guided: Fuzzer
   readonly #walkers: RenewingWalker
   readonly #witnesses: ReadonlyArray<string>
@@ -67,7 +67,7 @@ export class AdaptiveFuzzer {
 
   /** @throws a ModelError. */
   constructor(model: AnyModel, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"]) {
-    this.profiles = new ProfileFuzzer(model, walkers, { onCall, faultyShare: FAULTY_SHARE })
+    this.systemFuzzer = new SystemFuzzer(model, walkers, { onCall, faultyShare: FAULTY_SHARE })
     this.#guided = new Fuzzer(model, walkers)
     this.#walkers = walkers
     this.#witnesses = Object.keys(model.properties).filter((name) => model.properties[name].kind === "reachable")
@@ -79,9 +79,9 @@ export class AdaptiveFuzzer {
    * @param isOpen - whether a property is still undecided.
    * @throws a ModelError.
    */
-  walk(seed: number, index: number, depth: number, isOpen: (property: string) => boolean): ProfileWalk {
+  walk(seed: number, index: number, depth: number, isOpen: (property: string) => boolean): FuzzedWalk {
     if (this.#credit >= depth) {
-      const walk = this.profiles.walk(draw(seed, index, 2 ** 32), depth, isOpen)
+      const walk = this.systemFuzzer.walk(draw(seed, index, 2 ** 32), depth, isOpen)
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
       // Discard the direct walk, and make a guided one instead. The direct walk ended early, so the model is probably

@@ -7,9 +7,9 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
-import { ProfileFuzzer, type ProfileWalk } from "./profile-fuzzer.ts"
 import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
+import { type FuzzedWalk, SystemFuzzer } from "./system-fuzzer.ts"
 import type { WalkerOptions } from "./walker.ts"
 
 /** The rounds may add this fraction to the work of the walks before them. */
@@ -23,12 +23,12 @@ export const OVERTIME_SHARE = 1 / 10
 const COST = { step: 4, memoisedCall: 10 }
 
 /** Estimates the time that some walks have taken. */
-export const workOf = (steps: number, walkers: RenewingWalker, fuzzer: ProfileFuzzer | undefined): number =>
+export const workOf = (steps: number, walkers: RenewingWalker, fuzzer: SystemFuzzer | undefined): number =>
   COST.step * steps + COST.memoisedCall * walkers.userCalls + (fuzzer?.direct.userCalls ?? 0)
 
 /** Makes the extra walks of one fuzzing run. */
 export class ExtraRounds {
-  readonly fuzzer: ProfileFuzzer
+  readonly fuzzer: SystemFuzzer
   walks = 0
   readonly #walkers: RenewingWalker
   readonly #maxWork: number
@@ -36,7 +36,7 @@ export class ExtraRounds {
 
   /** @param earlierWork - the {@link workOf} the walks before them. */
   constructor(model: AnyModel, walkers: RenewingWalker, earlierWork: number, onCall?: WalkerOptions["onCall"]) {
-    this.fuzzer = new ProfileFuzzer(model, walkers, { onCall, scheduler: "rounds", isLenient: true })
+    this.fuzzer = new SystemFuzzer(model, walkers, { onCall, scheduler: "rounds", isLenient: true })
     this.#walkers = walkers
     this.#maxWork = this.#work + EXTRA_SHARE * earlierWork
   }
@@ -51,7 +51,7 @@ export class ExtraRounds {
    *
    * @throws a ModelError.
    */
-  walk(seed: number, depth: number): ProfileWalk {
+  walk(seed: number, depth: number): FuzzedWalk {
     const walk = this.fuzzer.walk(draw(seed, this.walks++, 2 ** 32), depth, () => false)
     // An empty walk must count too, or the rounds might never end.
     this.#steps += 1 + walk.length

@@ -1,5 +1,5 @@
 /**
- * The network of a direct walk under a fault profile: it delivers, reorders, delays and loses messages.
+ * The network of a direct walk under a fault mix: it delivers, reorders, delays and loses messages.
  *
  * A partition may block a message, and a broadcast may miss a recipient. The message is then usually lost, if the
  * model's fault budget allows that. Otherwise it is delayed.
@@ -7,7 +7,7 @@
  * @module
  */
 import type { Candidates, DirectStep, DirectWalker } from "./direct-walker.ts"
-import type { Profile } from "./fault-profiles.ts"
+import type { FaultMix } from "./fault-mix.ts"
 import type { Random } from "./random.ts"
 
 /**
@@ -31,7 +31,7 @@ export class FaultyNetwork {
   readonly #walker: DirectWalker
   readonly #processes: ReadonlyArray<string>
   readonly #random: Random
-  readonly #profile: Profile
+  readonly #mix: FaultMix
   readonly #deliveries: Candidates
   /** The steps that lose a message. They list the messages in the same order as `#deliveries`. */
   readonly #losses: Candidates
@@ -45,11 +45,11 @@ export class FaultyNetwork {
   /** Whether the current broadcast of `#sender` has already missed a recipient. */
   #hasMissed = false
 
-  constructor(walker: DirectWalker, processes: ReadonlyArray<string>, random: Random, profile: Profile) {
+  constructor(walker: DirectWalker, processes: ReadonlyArray<string>, random: Random, mix: FaultMix) {
     this.#walker = walker
     this.#processes = processes
     this.#random = random
-    this.#profile = profile
+    this.#mix = mix
     this.#deliveries = walker.candidatesOf("deliver")
     this.#losses = walker.candidatesOf("lose")
   }
@@ -57,7 +57,7 @@ export class FaultyNetwork {
   /** Delivers or loses one message. Returns false if that is impossible, for example because all are delayed. */
   step(): boolean {
     const random = this.#random
-    const { partition, reordering, span } = this.#profile
+    const { partition, reordering, span } = this.#mix
     const now = this.#walker.path.length
     if (now >= this.#phaseEnd) {
       this.#phaseEnd = now + 1 + random.below(span)
@@ -77,7 +77,7 @@ export class FaultyNetwork {
     const until = this.#delayedUntil.get(step)
     if (until !== undefined && until > now) return false
     const random = this.#random
-    const { delay, span } = this.#profile
+    const { delay, span } = this.#mix
     const link = linkOf(step)
     if (this.#isMissed(link, until === undefined) || this.#isPartitioned(link)) {
       const loss = index < this.#losses.count() && random.chance(0.8) ? this.#losses.at(index) : undefined
@@ -96,7 +96,7 @@ export class FaultyNetwork {
     if (from !== this.#sender) this.#hasMissed = false
     this.#sender = from
     if (this.#hasMissed || !isFirstAttempt) return false
-    return this.#hasMissed = this.#random.chance(this.#profile.miss)
+    return this.#hasMissed = this.#random.chance(this.#mix.miss)
   }
 
   /** Partitions off one or two processes. One of them is often the latest sender, which is likely to be a leader. */

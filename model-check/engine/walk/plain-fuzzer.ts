@@ -17,9 +17,9 @@ import { type DirectWalker, isCheckedDirectly } from "./direct-walker.ts"
 import { DrawingScheduler } from "./drawing-scheduler.ts"
 import { Fuzzer } from "./fuzzer.ts"
 import type { Narrowing } from "./narrowing.ts"
-import { type ProfileWalk, replayed } from "./profile-fuzzer.ts"
 import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
+import { type FuzzedWalk, replayed } from "./system-fuzzer.ts"
 import { isAboutProgress } from "./walk.ts"
 import type { WalkerOptions } from "./walker.ts"
 
@@ -104,7 +104,7 @@ export class PlainFuzzer {
    *
    * @throws a ModelError.
    */
-  extraWalk(seed: number, depth: number, isOpen: IsOpen): ProfileWalk {
+  extraWalk(seed: number, depth: number, isOpen: IsOpen): FuzzedWalk {
     const before = this.#directWork
     const seeks = (property: string): boolean =>
       isOpen(property) && this.#narrowing.whole.properties[property].sought === "counterexample"
@@ -118,7 +118,7 @@ export class PlainFuzzer {
    *
    * @throws a ModelError.
    */
-  walk(seed: number, depth: number, isOpen: IsOpen): ProfileWalk {
+  walk(seed: number, depth: number, isOpen: IsOpen): FuzzedWalk {
     if (!this.#maySample) this.#guidedModel = this.#narrowing.whole
     this.#guidedModel ??= this.#narrowing.toSample(seed)
     if (this.#made++ % 2 === 1 && this.isSampled) return this.#directWalk(seed, depth, isOpen)
@@ -153,7 +153,7 @@ export class PlainFuzzer {
   }
 
   /** Makes a direct walk, which the compiled model repeats if it appears to decide a property that is sought. */
-  #directWalk(seed: number, depth: number, seeks: IsOpen): ProfileWalk {
+  #directWalk(seed: number, depth: number, seeks: IsOpen): FuzzedWalk {
     const scheduler = this.#scheduler ??= new DrawingScheduler(this.#narrowing.whole, this.#onCall)
     try {
       scheduler.walk(seed, depth)
@@ -174,7 +174,7 @@ export class PlainFuzzer {
     return walk
   }
 
-  #confirm({ direct: { path }, start }: DrawingScheduler, needsWhole: boolean): ProfileWalk {
+  #confirm({ direct: { path }, start }: DrawingScheduler, needsWhole: boolean): FuzzedWalk {
     const { whole } = this.#narrowing
     if (needsWhole || this.#walkers.model === whole) {
       const walker = this.#walkers.next(whole)

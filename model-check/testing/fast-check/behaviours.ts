@@ -12,8 +12,8 @@ import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { requireStatedRules } from "../../engine/unstated-rules.ts"
 import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
-import { ProfileFuzzer } from "../../engine/walk/profile-fuzzer.ts"
 import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
+import { SystemFuzzer } from "../../engine/walk/system-fuzzer.ts"
 import { validateWalks } from "../../engine/walk/walk-search.ts"
 import type { Violation, Walk, WalkPath } from "../../engine/walk/walk.ts"
 import type { Walker } from "../../engine/walk/walker.ts"
@@ -136,7 +136,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     this.#model = model
     this.#walkers = new RenewingWalker(model, { stutters })
     const fuzzer = new Fuzzer(model, this.#walkers)
-    const rounds = scheduler === "rounds" ? new ProfileFuzzer(model, this.#walkers, { scheduler }) : undefined
+    const rounds = scheduler === "rounds" ? new SystemFuzzer(model, this.#walkers, { scheduler }) : undefined
     this.#walk = (seed) =>
       walkOf?.(this.#walkers.next(), seed, depth) ?? rounds?.replayed(seed, depth) ??
         (guided ? fuzzer.guided(seed, depth) : fuzzer.independent(seed, depth))

@@ -10,8 +10,8 @@
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { DirectStep, DirectWalker } from "../../engine/walk/direct-walker.ts"
+import { RECOVERIES } from "../../engine/walk/fault-mix-scheduler.ts"
 import { linkOf, OFFSETS } from "../../engine/walk/faulty-network.ts"
-import { RECOVERIES } from "../../engine/walk/profile-scheduler.ts"
 import type { Random } from "../../engine/walk/random.ts"
 import { SKIP } from "./time-skip.ts"
 

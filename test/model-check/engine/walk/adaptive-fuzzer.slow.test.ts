@@ -108,7 +108,7 @@ describe("the default fuzzer", () => {
     const search = new AdaptiveFuzzer(pattern, new RenewingWalker(pattern))
     let index = 0
     while (search.walk(0, index, 50, () => true).violation === undefined) index++
-    expect(search.profiles.direct.violated).toBe("avoids")
+    expect(search.systemFuzzer.direct.violated).toBe("avoids")
     const { properties: [found], remarks, walks } = fuzzed(pattern, { walks: 10_000 })
     expect([walks, remarks, found.trace!.steps.length]).toEqual([index + 1, undefined, 7])
     expect(naiveReplay(pattern, found.trace!, "avoids")).toBeUndefined()

@@ -1,14 +1,14 @@
 /**
- * Schedules a direct walk of a system: first under a fault profile, then in a fair suffix without faults.
+ * Schedules a direct walk of a system: first under a fault mix, then in a fair suffix without faults.
  *
- * Unless the profile disturbs it, the system runs as in production: messages are delivered first, and then the timer
+ * Unless the mix disturbs it, the system runs as in production: messages are delivered first, and then the timer
  * that was set longest ago fires. So heartbeats keep a leader in office, and a walk gets deep into the protocol.
  *
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { DirectStep, DirectWalker } from "./direct-walker.ts"
-import type { Profile } from "./fault-profiles.ts"
+import type { FaultMix } from "./fault-mix.ts"
 import { FaultyNetwork, linkOf, OFFSETS } from "./faulty-network.ts"
 import { draw, type Random } from "./random.ts"
 import { hashOf } from "./rendezvous.ts"
@@ -38,7 +38,7 @@ export const inputsOf = ({ actions }: AnyModel): ReadonlyArray<string> => {
 }
 
 /** Schedules the walks of one walker. */
-export class ProfileScheduler {
+export class FaultMixScheduler {
   readonly #walker: DirectWalker
   readonly #processes: ReadonlyArray<string>
   readonly #faults: ReadonlyArray<string>
@@ -59,27 +59,27 @@ export class ProfileScheduler {
     this.#kinds = new Map(this.#inputs.map((name) => [name, hashOf("input", name.replace(/\d+/g, ""))]))
   }
 
-  /** Continues the walk under a profile, up to this length. */
-  disturb(random: Random, profile: Profile, length: number): void {
+  /** Continues the walk under a mix, up to this length. */
+  disturb(random: Random, mix: FaultMix, length: number): void {
     const walker = this.#walker
-    const network = new FaultyNetwork(walker, this.#processes, random, profile)
+    const network = new FaultyNetwork(walker, this.#processes, random, mix)
     const preference = (input: string, round: number): number =>
-      draw(profile.inputSeed ^ this.#kinds.get(input)!, round, OFFSETS)
+      draw(mix.inputSeed ^ this.#kinds.get(input)!, round, OFFSETS)
     const isDue = (input: string): boolean => random.chance(INPUT_RATES[preference(input, 0) % INPUT_RATES.length])
     const input = (names: ReadonlyArray<string>): boolean =>
       this.#any(
         random,
         names,
         false,
-        (name) => random.chance(profile.habit) ? preference(name, 1) : random.below(OFFSETS),
+        (name) => random.chance(mix.habit) ? preference(name, 1) : random.below(OFFSETS),
       )
     while (walker.path.length < length && walker.violated === undefined) {
-      const isDisturbed = walker.path.length >= profile.onset
-      const isEager = !isDisturbed || profile.idleInput === 1
-      const hasStepped = (isDisturbed && this.#disturbance(random, profile)) ||
-        (random.chance(profile.busyInput) && input(this.#inputs.filter(isDue))) ||
+      const isDisturbed = walker.path.length >= mix.onset
+      const isEager = !isDisturbed || mix.idleInput === 1
+      const hasStepped = (isDisturbed && this.#disturbance(random, mix)) ||
+        (random.chance(mix.busyInput) && input(this.#inputs.filter(isDue))) ||
         (isDisturbed ? network.step() : this.#any(random, ["deliver"], false)) ||
-        (isEager ? input(this.#inputs) : random.chance(profile.idleInput) && input(this.#inputs.filter(isDue))) ||
+        (isEager ? input(this.#inputs) : random.chance(mix.idleInput) && input(this.#inputs.filter(isDue))) ||
         this.#timeout(random) || input(this.#inputs) || this.#any(random, ["deliver", ...RECOVERIES], false)
       if (hasStepped) continue
       if (!walker.candidates.has(STABILIZE)) walker.checkTerminal()
@@ -101,8 +101,8 @@ export class ProfileScheduler {
     }
   }
 
-  /** Randomly takes a fault, a recovery or an early timeout, at the profile's rates. Returns whether it took a step. */
-  #disturbance(random: Random, { crash, earlyTimeout, fault, recovery }: Profile): boolean {
+  /** Randomly takes a fault, a recovery or an early timeout, at the mix's rates. Returns whether it took a step. */
+  #disturbance(random: Random, { crash, earlyTimeout, fault, recovery }: FaultMix): boolean {
     const last = this.#walker.path.at(-1)
     const isLastActor = ({ parameters }: DirectStep): boolean => parameters["process"] === (last && actorOf(last))
     // Check whether the last step may have been a crash. Unsent messages and unsynced writes can be lost only between a

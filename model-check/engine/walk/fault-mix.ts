@@ -1,5 +1,5 @@
 /**
- * A fault profile holds the random settings for one walk of a system. Each profile makes one pattern of faults
+ * A fault mix holds the random settings for one walk of a system. Each mix makes one pattern of faults
  * frequent. Some bugs need the same pattern several times, which an even mix of faults rarely produces.
  *
  * @module
@@ -24,7 +24,7 @@ interface Disturbances {
 
 const MILD: Disturbances = { partition: 0.1, miss: 0, delay: 0.01, crash: 0, fault: 0.03, earlyTimeout: 0.005 }
 
-const PROFILES: ReadonlyArray<Disturbances> = [
+const PATTERNS: ReadonlyArray<Disturbances> = [
   { ...MILD, partition: 0, earlyTimeout: 0 },
   { ...MILD, miss: 0.4, earlyTimeout: 0.04 },
   { ...MILD, crash: 0.1, delay: 0.1, earlyTimeout: 0.02 },
@@ -36,7 +36,7 @@ const PROFILES: ReadonlyArray<Disturbances> = [
 ]
 
 /** The settings of a walk. */
-export interface Profile extends Disturbances {
+export interface FaultMix extends Disturbances {
   /** The probability that a random message is delivered instead of the oldest. */
   readonly reordering: number
   /** The probability that an input is tried before any message delivery. */
@@ -61,9 +61,9 @@ export interface Profile extends Disturbances {
   readonly inputSeed: number
 }
 
-/** A random profile. */
-export const randomProfile = (random: Random): Profile => ({
-  ...random.oneOf(PROFILES),
+/** A random mix. */
+export const randomFaultMix = (random: Random): FaultMix => ({
+  ...random.oneOf(PATTERNS),
   reordering: random.oneOf([0.05, 0.5, 1]),
   busyInput: random.oneOf([0.02, 0.06, 0.2]),
   idleInput: random.oneOf([0.3, 0.7, 1]),

@@ -1,5 +1,5 @@
 /**
- * The fuzzer for long runs of large systems: independent direct walks, each under a random fault profile, or in
+ * The fuzzer for long runs of large systems: independent direct walks, each under a random fault mix, or in
  * rounds (`round-scheduler.ts`).
  *
  * A walk that finds something is replayed on the compiled model. So verdicts, traces, errors and the choices for a
@@ -15,8 +15,8 @@ import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
 import { type DirectStep, DirectWalker, isCheckedDirectly } from "./direct-walker.ts"
-import { randomProfile } from "./fault-profiles.ts"
-import { ProfileScheduler } from "./profile-scheduler.ts"
+import { FaultMixScheduler } from "./fault-mix-scheduler.ts"
+import { randomFaultMix } from "./fault-mix.ts"
 import { Random } from "./random.ts"
 import { hashOf } from "./rendezvous.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
@@ -36,7 +36,7 @@ const ROUND_SHARES = { safety: [0.9], progress: [FAULTY_SHARE, 0.9, 0.9] }
 const SHRINK_EFFORT = 100_000
 
 /** The result of a walk. */
-export interface ProfileWalk extends Pick<Walk, "length" | "reached" | "violation"> {
+export interface FuzzedWalk extends Pick<Walk, "length" | "reached" | "violation"> {
   /**
    * Set if the walk ran only on plain values. It found no violation and no new witness, so it was not replayed on the
    * compiled model.
@@ -44,11 +44,11 @@ export interface ProfileWalk extends Pick<Walk, "length" | "reached" | "violatio
   readonly isDirect?: true
 }
 
-/** The options of a {@link ProfileFuzzer}. */
+/** The options of a {@link SystemFuzzer}. */
 interface Options extends Pick<WalkerOptions, "onCall"> {
   /** Default: `profiles`. */
   readonly scheduler?: "profiles" | "rounds"
-  /** The fraction of the depth to which a profile's faults are confined. */
+  /** The fraction of the depth to which a mix's faults are confined. */
   readonly faultyShare?: number
   /**
    * Whether only the compiled model may raise an error. Walks that the user has not requested must not reject a model
@@ -67,7 +67,7 @@ export const replayed = (walker: Walker, seed: number, path: ReadonlyArray<Direc
 }
 
 /** Makes the walks of one fuzzing run. */
-export class ProfileFuzzer {
+export class SystemFuzzer {
   readonly direct: DirectWalker
   readonly #name: string
   readonly #checksAll: boolean
@@ -75,7 +75,7 @@ export class ProfileFuzzer {
   readonly #faultyShare: number
   readonly #roundShares: ReadonlyArray<number>
   readonly #walkers: RenewingWalker
-  readonly #scheduler: ProfileScheduler
+  readonly #scheduler: FaultMixScheduler
   readonly #rounds: RoundScheduler | undefined
   /** The last walk: its settings, and its steps before the fair suffix. */
   #last: { readonly seed: number; readonly depth: number; readonly faulty: ReadonlyArray<DirectStep> } | undefined
@@ -93,7 +93,7 @@ export class ProfileFuzzer {
     this.#faultyShare = faultyShare
     this.#roundShares = ROUND_SHARES[isAboutProgress(model) ? "progress" : "safety"]
     this.#walkers = walkers
-    this.#scheduler = new ProfileScheduler(model, this.direct)
+    this.#scheduler = new FaultMixScheduler(model, this.direct)
     this.#rounds = scheduler === "rounds" ? new RoundScheduler(model, this.direct) : undefined
   }
 
@@ -103,7 +103,7 @@ export class ProfileFuzzer {
    * @param isOpen - whether a property is still undecided.
    * @throws a ModelError.
    */
-  walk(seed: number, depth: number, isOpen: (property: string) => boolean): ProfileWalk {
+  walk(seed: number, depth: number, isOpen: (property: string) => boolean): FuzzedWalk {
     // The first walk is always replayed, because only the compiled model audits the purity of functions.
     const isFirst = this.#last === undefined
     this.#propose(seed, depth)
@@ -171,7 +171,7 @@ export class ProfileFuzzer {
       return this.#rounds.disturb(random, Math.ceil(depth * random.oneOf(this.#roundShares)))
     }
     const length = Math.ceil(depth * this.#faultyShare * (1 + random.below(16)) / 16)
-    this.#scheduler.disturb(random, randomProfile(random), length)
+    this.#scheduler.disturb(random, randomFaultMix(random), length)
   }
 
   /** Makes a direct walk, and returns the steps that `disturb` took. */

@@ -2,8 +2,8 @@ import { Effect, Option, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { ProfileFuzzer } from "../../../../model-check/engine/walk/profile-fuzzer.ts"
 import { RenewingWalker } from "../../../../model-check/engine/walk/renewing-walker.ts"
+import { SystemFuzzer } from "../../../../model-check/engine/walk/system-fuzzer.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { type AnyModel, machine, named, system, unordered, variant } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
@@ -25,7 +25,7 @@ slow("a direct walk of a random system has the states and verdicts of the compil
         ["rings", "quiet", ...chosen].map((name) => [name, whole.properties[name]]),
       )
       const model = { ...whole, properties }
-      const fuzzer = new ProfileFuzzer(model, new RenewingWalker(model))
+      const fuzzer = new SystemFuzzer(model, new RenewingWalker(model))
       for (let seed = 0; seed < 5; seed++) {
         const { isDirect, length, reached, violation } = fuzzer.walk(seed, 120, () => true)
         const { direct } = fuzzer
