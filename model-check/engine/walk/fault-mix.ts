@@ -1,6 +1,6 @@
 /**
  * A fault mix holds the random settings for one walk of a system. Each mix makes one pattern of faults
- * frequent. Some bugs need the same pattern several times, which an even mix of faults rarely produces.
+ * frequent. Some bugs need the same pattern several times, which equal rates of all faults rarely produce.
  *
  * @module
  */
