@@ -60,9 +60,14 @@ export class EffectLog {
     this.#world.fail("sameResponse", `${response}, but effect(${shown(key)}) ${truth}${advice}`)
   }
 
-  /** Checks the receipts that the subject has read from its store. */
+  /** Checks the number of the receipts that the subject has read from its store. */
+  checkCount(key: string, receipts: ReadonlyArray<unknown>): void {
+    if (receipts.length > 1) this.#repeated(`the effect for ${shown(key)} has the receipts ${shown(receipts)}`)
+  }
+
+  /** Checks those receipts at the end, and compares the responses with them. */
   checkReceipts(key: string, receipts: ReadonlyArray<unknown>): void {
-    if (receipts.length > 1) return this.#repeated(`the effect for ${shown(key)} has the receipts ${shown(receipts)}`)
+    if (receipts.length > 1) return this.checkCount(key, receipts)
     const wrong = this.#responses?.find((response) => response.key === key && response.receipt !== receipts[0])
     if (wrong === undefined) return
     const response = `the request ${shown(key)} returned ${shown(wrong.receipt)}`

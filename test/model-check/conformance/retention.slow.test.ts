@@ -20,6 +20,10 @@ interface Design {
   /** Whether the effect is a write to the store. */
   readonly isInStore?: boolean
   readonly recovers?: boolean
+  /** How long the handler works before its effect. */
+  readonly work?: number
+  /** Whether it reads and writes its claim in two calls, so that two requests can both get it. */
+  readonly isRacy?: boolean
   /** Is called with the milliseconds since the first request with the same key. */
   readonly onRequest?: (age: number) => void
 }
@@ -37,7 +41,7 @@ class Orders extends Documents<string> {
 const firstRequests = new Map<string, number>()
 
 const check = (
-  { claim, cleanup, interval, isInStore, onRequest, polls, receipt, recovers, retention }: Design,
+  { claim, cleanup, interval, isInStore, isRacy, onRequest, polls, receipt, recovers, retention, work }: Design,
   options?: KitOptions,
 ) =>
   checkIdempotency(
@@ -57,7 +61,9 @@ const check = (
         if (interval) setInterval(() => db.get("other").catch(() => {}), interval * MINUTE)
         return async (key) => {
           onRequest?.(Date.now() - firstRequests.getOrInsert(key, Date.now()))
-          if (await db.put(key, "", { at: 0, ttl: claim * MINUTE })) {
+          const isFree = !isRacy || (await db.get(key)).value === undefined
+          if (isFree && await db.put(key, "", { ...!isRacy && { at: 0 }, ttl: claim * MINUTE })) {
+            if (work) await sleep(work * MINUTE)
             const value = await (isInStore ? db.ship(key) : charge(key))
             await db.put(key, value, { ttl: receipt * MINUTE })
             return value
@@ -94,6 +100,23 @@ it.each<[Design, KitOptions?]>([
   expect(property).toBe("atMostOnce")
   expect((await check(design, { ...options, replay: replay! })).property).toBe("atMostOnce")
 })
+
+it.each<Design>([
+  { claim: DAY, receipt: DAY, retention: 1, work: 0.05, isInStore: true, isRacy: true },
+  { claim: DAY, receipt: 5, retention: 10, work: 0.05, isInStore: true },
+  { claim: DAY, receipt: 1.5, retention: 2, work: 0.2, isInStore: true },
+  { claim: DAY, receipt: 1.5, retention: 2, work: 0.2 },
+])("blames a slow handler although its repeat shows only after the retention: %j", async (design) => {
+  expect((await check({ ...design, recovers: false }, { effort: 0.02 })).property).toBe("atMostOnce")
+})
+
+it.each([false, true])(
+  "passes a slow handler whose keys last for the retention, in the store: %s",
+  async (isInStore) => {
+    const design = { claim: 1, receipt: 1, retention: 1, work: 0.2, isInStore, recovers: false }
+    expect((await check(design, { effort: 0.02 })).verdict).toBe("passed")
+  },
+)
 
 it.each<Design>([
   { claim: 1, receipt: 1, retention: 1 },
