@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { currentProgram } from "../remote/program.ts"
+import { currentInvocation } from "../remote/program.ts"
 import { type Interception, realProcess } from "./interception.ts"
 
 /** Intercepts `process.env` and `process.argv`. */
@@ -13,8 +13,14 @@ export const interceptInvocation = (interception: Interception): void => {
     let shared: unknown = realProcess[key]
     interception.onRestore(() => Reflect.set(realProcess, key, shared))
     interception.redefine(realProcess, key, {
-      get: () => currentProgram()?.invocation?.[key] ?? shared,
+      get: () => currentInvocation()?.[key] ?? shared,
       set: (value) => void (shared = value),
     })
   }
+  // A program's environment is a proxy, which cannot be cloned.
+  interception.substitute(
+    globalThis,
+    "structuredClone",
+    (_, args, original) => args[0] && args[0] === currentInvocation()?.env ? { ...args[0] } : original(...args),
+  )
 }

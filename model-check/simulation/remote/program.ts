@@ -6,7 +6,7 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks"
 import type { Server } from "node:net"
-import type { Actor } from "../base/actor.ts"
+import { type Actor, owningActor } from "../base/actor.ts"
 import { invalid } from "../base/simulation-error.ts"
 import type { Controller } from "./controller.ts"
 
@@ -25,6 +25,12 @@ export const programOf = (actor: Actor): Program | undefined =>
 
 /** The program whose code is running, even if that is outside the simulation. */
 export const currentProgram = (): Program | undefined => context.getStore()
+
+/** The invocation of the started program whose code is running, be it in its start-up or in a request. */
+export const currentInvocation = (): Invocation | undefined => {
+  const actor = owningActor()
+  return ((actor && owners.get(actor)) ?? currentProgram())?.invocation
+}
 
 /** Crashes a process because another has crashed. */
 export const crashWith = (network: Controller, actor: Actor, first: Actor): void => {

@@ -39,6 +39,8 @@ it.each([
   ["node:process", `import { env } from "node:process"`, "env.INSTANCE"],
   ["import.meta", "", "import.meta.env.INSTANCE"],
   ["a package", `import read from "settings"`, "read()"],
+  ["the real process", "", `process.getBuiltinModule("process").env.INSTANCE`],
+  ["a clone", "", "structuredClone(process.env).INSTANCE"],
   ["a replaced object", "process.env = { OTHER: process.env.INSTANCE }", "process.env.OTHER"],
 ])("a handler reads the variables of its own start through %s", async (_, prelude, body) => {
   const files = { "node_modules/settings/index.js": `module.exports = () => require("process").env.INSTANCE` }
