@@ -24,8 +24,9 @@ const counting = (calls) => (world) => {
   for (const name of "ab") world.process(name, async () => { for (let i = 0; i < calls; i++) await db.add() })
 }
 const endless = () => simulate(counting(30), { maxSeconds: Infinity })
-const isQuiet = (name) => test(name, async () => {
+const isQuiet = (name, start) => test(name, async () => {
   const before = setups
+  start?.()
   await sleep(50)
   assert.equal(setups, before)
   console.log("PASSED", name)
@@ -63,6 +64,22 @@ describe("both", { concurrent: true, concurrency: true }, () => {
   test("quick", () => {})
 })
 isQuiet("after concurrent tests")
+
+describe("hook", () => {
+  beforeAll(endless, 50)
+  test("never runs", () => {})
+})
+isQuiet("after a hook")
+`
+
+/** Only node:test can tell which test is calling. */
+const IN_NODE = `
+import { afterEach, before, describe, test } from "node:test"
+const beforeAll = (hook, timeout) => before(hook, { timeout })
+${TESTS}
+const next = Promise.withResolvers()
+test("times out before its search", { timeout: 1 }, () => next.promise.then(() => simulate(counting(1))))
+isQuiet("after a late start", next.resolve)
 `
 
 const CONFIGURATION = `export default {
@@ -70,10 +87,15 @@ const CONFIGURATION = `export default {
 }`
 
 it.each([
-  ["Vitest", [fileURLToPath(inRepository("node_modules/vitest/vitest.mjs")), "run", "--disableConsoleIntercept"], ""],
-  ["node:test", ["--test-force-exit", "search.test.js"], `import { afterEach, describe, test } from "node:test"`],
-])("%s stops the search of a test that has failed, and shows its report", (_, args, imports) => {
-  const url = project({ "search.test.js": imports + TESTS, "vitest.config.js": CONFIGURATION })
+  [
+    "Vitest",
+    [fileURLToPath(inRepository("node_modules/vitest/vitest.mjs")), "run", "--disableConsoleIntercept"],
+    TESTS,
+    [],
+  ],
+  ["node:test", ["--test-force-exit", "search.test.js"], IN_NODE, ["after a late start"]],
+])("%s stops the search of a test that has failed, and shows its report", (_, args, tests, further) => {
+  const url = project({ "search.test.js": tests, "vitest.config.js": CONFIGURATION })
   const { stderr, stdout } = spawnSync(process.execPath, args, {
     cwd: new URL(".", url),
     encoding: "utf8",
@@ -86,6 +108,8 @@ it.each([
     "holds",
     "beside a failure holds",
     "after concurrent tests",
+    "after a hook",
+    ...further,
   ])
   expect(stdout + stderr).toMatch(/The simulation was stopped.*\n.*but the search was stopped[^]*isolated: true/)
   expect(stdout + stderr).toContain("The kit was stopped")
