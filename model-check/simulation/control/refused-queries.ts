@@ -1,9 +1,10 @@
 /**
- * Answers a refused query in place of PostgreSQL. After an exception from `write`, a client would wait for the reply
- * forever, and so would the `end` of its pool, which keeps the test from showing the error.
+ * Answers a refused request in place of PostgreSQL or Redis. After an exception from `write`, a client would still wait
+ * for the reply. It would take that of a later request for it, or never close, which keeps the test from showing the error.
  *
  * @module
  */
+import { encode, Framer } from "../base/resp.ts"
 
 /** A socket, real or in memory. */
 interface Socket {
@@ -16,6 +17,9 @@ const MUST_SUCCEED = /^\s*(begin|start transaction|rollback)\b/i
 
 /** The sockets that ignore the messages of the extended protocol until Sync, as the server does after an error. */
 const skipping = new WeakSet<Socket>()
+
+/** The sockets of Redis. node-redis writes a command with a binary argument in several chunks. */
+const framers = new WeakMap<Socket, Framer>()
 
 const message = (type: string, body: string): Buffer => {
   const bytes = Buffer.from(`${type}\0\0\0\0${body}`)
@@ -46,10 +50,16 @@ export const onReadOf = (socket: Socket): { readonly key: symbol; readonly callb
   return key && callback ? { key, callback } : undefined
 }
 
-/** Returns whether the chunk was meant for PostgreSQL. The connection then stays usable, unless its client ends it. */
-export const answerRefused = (socket: Socket, chunk: unknown, error: Error): boolean => {
+const repliesOfRedis = (socket: Socket, chunk: unknown, error: Error): Array<Buffer> | undefined => {
+  if (typeof chunk !== "string" && !Buffer.isBuffer(chunk)) return undefined
+  if (!framers.has(socket) && !/^\*\d+\r\n\$\d/.test(String(chunk))) return undefined
+  const failure = encode(new Error(`ERR ${error.message.replaceAll(/\s+/g, " ")}`), "2")
+  return framers.getOrInsertComputed(socket, () => new Framer()).split(Buffer.from(chunk)).map(() => failure)
+}
+
+const repliesOfPostgres = (socket: Socket, chunk: unknown, error: Error): Array<Buffer> | undefined => {
   const requests = requestsIn(chunk)
-  if (requests === undefined) return false
+  if (requests === undefined) return undefined
   // 0A000 is feature_not_supported, which no client retries.
   const failure = message("E", `SERROR\0C0A000\0M${error.message}\0\0`)
   const replies: Array<Buffer> = []
@@ -66,6 +76,13 @@ export const answerRefused = (socket: Socket, chunk: unknown, error: Error): boo
       replies.push(failure)
     }
   }
+  return replies
+}
+
+/** Returns whether the chunk was meant for either server. The connection then stays usable, unless its client ends it. */
+export const answerRefused = (socket: Socket, chunk: unknown, error: Error): boolean => {
+  const replies = repliesOfRedis(socket, chunk, error) ?? repliesOfPostgres(socket, chunk, error)
+  if (replies === undefined) return false
   const [bytes, onRead] = [Buffer.concat(replies), onReadOf(socket)]
   if (bytes.length > 0) {
     process.nextTick(() => onRead ? onRead.callback.call(socket, bytes.length, bytes) : socket.push(bytes))

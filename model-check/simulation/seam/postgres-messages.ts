@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ProtocolError } from "./real-connection.ts"
+import { ProtocolError } from "../base/protocol-error.ts"
 
 /** A message without its length. The first message of a client has no type. */
 export interface Message {

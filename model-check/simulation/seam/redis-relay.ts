@@ -5,12 +5,12 @@
  */
 import type { Socket } from "node:net"
 import type { Actor } from "../base/actor.ts"
+import { encode, Framer, Verbatim } from "../base/resp.ts"
 import { backendOf, clockObserver } from "../redis/attachment.ts"
 import { nameOf } from "../redis/commands.ts"
 import type { Wire } from "../redis/driver.ts"
 import { Session } from "../redis/session.ts"
 import type { Controller } from "../remote/controller.ts"
-import { encode, Framer, Verbatim } from "./resp.ts"
 import type { Relays } from "./tap.ts"
 
 /** After these, commands and replies no longer correspond. */

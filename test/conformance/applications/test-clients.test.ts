@@ -4,11 +4,13 @@
  * @module
  */
 import { drizzle } from "drizzle-orm/node-postgres"
+import { Redis } from "ioredis"
 import { execFile } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { Pool } from "pg"
 import postgres from "postgres"
+import { createClient } from "redis"
 import { describe, expect, it } from "vitest"
 import { simulate } from "../../../model-check/simulation/index.ts"
 import { project } from "../../model-check/simulation/project.ts"
@@ -67,6 +69,23 @@ describe("after a refused query", () => {
     await sql`select`
     await refuses(url, () => sql.begin((tx) => tx`insert into visit values (${1})`))
     await expect(sql.end()).resolves.toBeUndefined()
+  })
+
+  it.each<[string, (url: string) => Promise<any>]>([
+    ["node-redis", (url) => createClient({ url }).connect()],
+    ["ioredis", async (url) => new Redis(url)],
+  ])("%s still gets the right replies, and ends", { timeout: 20_000 }, async (_, connect) => {
+    await using redis = await redisServer()
+    const url = `redis://127.0.0.1:${redis.port}`
+    const client = await connect(url)
+    await client.set("mine", "1")
+    for (
+      const work of [() => client.set("new", Buffer.from("2")), () => client.multi().incr("new").del("mine").exec()]
+    ) {
+      await refuses(url, work)
+      expect([await client.get("mine"), await client.get("new")]).toEqual(["1", null])
+    }
+    await (client.close?.() ?? client.quit())
   })
 })
 

@@ -1,8 +1,8 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { ProtocolError } from "../../../../model-check/simulation/base/protocol-error.ts"
+import * as resp from "../../../../model-check/simulation/base/resp.ts"
 import * as postgres from "../../../../model-check/simulation/seam/postgres-messages.ts"
-import { ProtocolError } from "../../../../model-check/simulation/seam/real-connection.ts"
-import * as resp from "../../../../model-check/simulation/seam/resp.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { inspect } from "node:util"
-import { ProtocolError } from "./real-connection.ts"
+import { ProtocolError } from "./protocol-error.ts"
 
 /** An error that the server has sent. */
 export class ReplyError extends Error {
