@@ -62,6 +62,8 @@ export const flappingScenario =
   (check: BalancerCheck, { backend, down, maxRatio, up, weights }: Flapping): KitScenario<never> => (world) =>
     world.process("client", async () => {
       const balancer = new MonitoredBalancer(world, check, weights)
+      // A replay token may stem from a search with `dynamicWeights`. Without them, only `setHealth` can fail a backend.
+      if (!balancer.tracksHealth && !check.dynamicWeights) return world.stop()
       const stable = balancer.backends.filter(({ name }) => name !== backend).map((one) => ({ ...one, hits: 0 }))
       for (let cycle = 1;; cycle++) {
         const isShown = cycle <= SHOWN_CYCLES

@@ -148,6 +148,21 @@ describe("the balancer kit", () => {
     expect(property).toBe("fairShare")
   })
 
+  it("does not call setWeight for a flapping token once the weights are declared fixed", async () => {
+    const create = (backends: Array<{ name: string; weight: number }>) => {
+      const slots = backends.flatMap(({ name, weight }) => Array<string>(weight).fill(name))
+      let next = 0
+      return { pick: () => slots[next++ % slots.length], setWeight: () => {} }
+    }
+    const subject = { policy: "weightedRoundRobin", create } as const
+    const { openFacts } = await checkBalancer(subject, { effort: 0.02 })
+    const replay = openFacts![0].result.replay!.replace("//", "/flapping-a-1-1/")
+    expect((await checkBalancer(subject, { effort: 0.02, replay })).property).toBe("onlyHealthy")
+    expect((await checkBalancer({ ...subject, dynamicWeights: false }, { effort: 0.02, replay })).verdict).toBe(
+      "passed",
+    )
+  })
+
   it("asks about a method with another meaning, and then says that no backend has changed", async () => {
     const create = (backends: Array<{ name: string; weight: number }>) => {
       const slots = backends.flatMap(({ name, weight }) => Array<string>(weight).fill(name))
