@@ -15,8 +15,8 @@ const subjects: Record<string, (given: typeof kits, options: kits.KitOptions) =>
   await import(
     new URL("0.7.0/store-kits.mjs", import.meta.url).href
   )
-const storedBy = (release: string): ReadonlyArray<Stored> =>
-  readFileSync(new URL(`${release}/store-kit-tokens.jsonl`, import.meta.url), "utf8").trim().split("\n")
+const storedBy = <Line = Stored>(release: string, file = "store-kit-tokens"): ReadonlyArray<Line> =>
+  readFileSync(new URL(`${release}/${file}.jsonl`, import.meta.url), "utf8").trim().split("\n")
     .map((line) => JSON.parse(line))
 
 const replayed = async (subject: string, token: string) => {
@@ -40,4 +40,23 @@ it.each(storedBy("0.7.0"))("a kit's token of 0.7.0 replays its schedule: $subjec
   const result = await replayed(stored.subject, stored.replay)
   expect(result).toMatchObject(stored)
   expect(instantsOf(result.times, stored.property)).toEqual(instantsOf(times, stored.property))
+})
+
+/** A violation under the strict value of an open fact, and the declaration of that value. */
+interface OfOpenFact extends Omit<Stored, "times"> {
+  readonly declared: object
+}
+
+const open = await import(new URL("0.19.0/open-facts.mjs", import.meta.url).href)
+const ofOpenFacts = (release: string) => storedBy<OfOpenFact>(release, "open-fact-tokens")
+
+it.each([
+  ...ofOpenFacts("0.19.0"),
+  ...ofOpenFacts("0.20.0").flatMap((stored) => [stored, { ...stored, declared: {} }]),
+])("an open fact's token replays its schedule: $subject with $declared, %#", async (stored) => {
+  const { executions, property, report, warnings } = await open[stored.subject](kits, stored.declared, {
+    replay: stored.replay,
+  })
+  expect([property, report.split("\n")[1], warnings]).toEqual([stored.property, stored.workload, undefined])
+  expect(executions).toBe(1)
 })

@@ -1,6 +1,8 @@
 /**
- * The replay token of a kit: `<kit>/<workload>/<token of the simulation>`. The kit's name is followed by `+<fact>` for
- * each open fact whose strict value the execution has assumed.
+ * The replay token of a kit, format 1: `<kit>/<workload>/<token of the simulation>`.
+ *
+ * In format 2, the kit's name is followed by `+<fact>` for each open fact whose strict value the execution has assumed.
+ * A token of format 1 assumes none, so one that 0.19.0 printed for an open fact needs that fact's declaration.
  *
  * @module
  */
