@@ -14,7 +14,7 @@ export interface Translation {
   readonly touch: () => void
 }
 
-const KEYED_METHODS = new Set<string | symbol>(["add", "clear", "delete", "get", "has", "set"])
+const KEYED_METHODS = new Set<string | symbol>(["add", "clear", "delete", "get", "getOrInsert", "has", "set"])
 
 /** Reads translated elements, and writes through to the collection. */
 export const viewOf = (collection: Collection, { inward, outward, touch }: Translation): Collection => {
@@ -39,6 +39,10 @@ export const viewOf = (collection: Collection, { inward, outward, touch }: Trans
       touch()
       const member: unknown = Reflect.get(collection, key)
       if (typeof member !== "function" || key === "constructor") return member
+      if (key === "getOrInsertComputed") {
+        return (name: unknown, create: (name: unknown) => unknown) =>
+          outward(member.call(collection, inward(name), () => inward(create(name))), name)
+      }
       return (...args: Array<unknown>) => {
         if (!KEYED_METHODS.has(key) && (key in Map.prototype || key in Set.prototype)) {
           return Reflect.apply(member, snapshot(), args)

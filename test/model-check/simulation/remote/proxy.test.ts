@@ -172,6 +172,16 @@ it.each<[string, (client: object) => object, (db: any) => any]>([
   ["an array", (client) => ({ all: [client] }), (db) => db.all.find(Boolean)],
   ["a frozen array of records", (client) => ({ all: Object.freeze([{ client }]) }), (db) => db.all[0].client],
   ["a Map of arrays", (client) => ({ all: new Map([[1, [client]]]) }), (db) => db.all.get(1)[0]],
+  [
+    "a Map, through getOrInsertComputed",
+    (client) => ({ all: new Map([[1, client]]) }),
+    (db) => (db.all.getOrInsertComputed(2, () => db.all.get(1)), db.all.get(2)),
+  ],
+  [
+    "a Map, through getOrInsert",
+    (client) => ({ all: new Map([[1, client]]) }),
+    (db) => (db.all.getOrInsert(2, db.all.get(1)), db.all.get(2)),
+  ],
   ["a Set", (client) => ({ all: new Set([client]) }), (db) => [...db.all][0]],
   ["a returned Set", (client) => ({ all: async () => new Set([client]) }), async (db) => [...await db.all()][0]],
   ["an iterable", (client) => ({ [Symbol.iterator]: () => [client].values() }), ([client]) => client],
