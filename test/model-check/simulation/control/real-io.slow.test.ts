@@ -305,9 +305,10 @@ it("lets a process monitor the event loop, as the worker of a queue may", async 
   expect((await simulate(alone(() => void monitorEventLoopDelay()))).verdict).toBe("holds")
 })
 
-it("closes a file handle that a process has left open, without Node's uncaught error", async () => {
+it.each(["process", "remote"])("closes a file handle that a %s has left open, without Node's error", async (kind) => {
   let descriptor = -1
-  await simulate(alone(async () => descriptor = (await fs.promises.open(import.meta.filename)).fd))
+  const open = async (): Promise<number> => descriptor = (await fs.promises.open(import.meta.filename)).fd
+  await simulate((world) => world.process("a", kind === "remote" ? world.remote("files", open) : open))
   const { ino } = fs.fstatSync(descriptor)
   // Another file may get its number.
   const isOpen = (): Promise<boolean> => promisify(fs.fstat)(descriptor).then((stats) => stats.ino === ino, () => false)
