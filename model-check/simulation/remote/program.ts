@@ -26,11 +26,14 @@ export const programOf = (actor: Actor): Program | undefined =>
 /** The program whose code is running, even if that is outside the simulation. */
 export const currentProgram = (): Program | undefined => context.getStore()
 
-/** The invocation of the started program whose code is running, be it in its start-up or in a request. */
-export const currentInvocation = (): Invocation | undefined => {
+/** Like {@link currentProgram}, but also within a request to a started program. */
+export const owningProgram = (): Program | undefined => {
   const actor = owningActor()
-  return ((actor && owners.get(actor)) ?? currentProgram())?.invocation
+  return (actor && owners.get(actor)) ?? currentProgram()
 }
+
+/** The invocation of the started program whose code is running, be it in its start-up or in a request. */
+export const currentInvocation = (): Invocation | undefined => owningProgram()?.invocation
 
 /** Crashes a process because another has crashed. */
 export const crashWith = (network: Controller, actor: Actor, first: Actor): void => {
