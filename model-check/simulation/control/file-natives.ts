@@ -10,6 +10,8 @@
 import fs from "node:fs"
 import { fileURLToPath } from "node:url"
 import { runInThisContext } from "node:vm"
+import { owningActor } from "../base/actor.ts"
+import { captureLazily } from "../base/source-place.ts"
 import { bindingOf, type Interception, type Substitute } from "./interception.ts"
 
 const { O_APPEND, O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants
@@ -24,19 +26,34 @@ const flagsOf = (flag: string | number): number => {
 
 const constructorArguments = new WeakMap<object, Array<unknown>>()
 
-/** The path that Node has validated last, and the flag of the running call of `fs.readFile` or `fs.writeFile`. */
-const latest: { path?: unknown; flag?: string | number | undefined } = {}
+/** The running call of `fs.readFile` or `fs.writeFile`, unless that function was saved before the simulation. */
+let call: { readonly path: unknown; readonly flag: string | number | undefined } | undefined
+
+/** The string whose `href` an actor has read last, and where. */
+let probe: { readonly path: string; readonly place: { readonly stack?: string } } | undefined
+
+const WITHIN_CALL = /\b(?:read|write)File\b.*\(node:fs:/
+
+/** The path of a job that a function with a callback creates. It is `undefined` if it was not seen. */
+const takePath = (): unknown => {
+  const path = probe && WITHIN_CALL.test(probe.place.stack ?? "") ? probe.path : call?.path
+  probe = undefined
+  return typeof Object(path).protocol === "string" ? fileURLToPath(path as URL) : path
+}
 
 const argumentsOf = (key: string, job: object): Array<unknown> =>
-  constructorArguments.getOrInsertComputed(job, () => {
-    const { flag = key === "ReadFileJob" ? "r" : "w", path } = latest
-    return [typeof Object(path).protocol === "string" ? fileURLToPath(path as URL) : path, flagsOf(flag)]
-  })
+  constructorArguments.getOrInsertComputed(
+    job,
+    () => [takePath(), flagsOf(call?.flag || (key === "ReadFileJob" ? "r" : "w"))],
+  )
+
+/** The names of the jobs. Node 26.0 has none. */
+export const fileJobs = (): Array<string> => Object.keys(bindingOf("fs")).filter((key) => key.endsWith("Job"))
 
 /** Notes the arguments of jobs, which a job does not reveal. */
 export const watchFileJobs = (interception: Interception): void => {
   const binding = bindingOf("fs")
-  for (const key of Object.keys(binding).filter((name) => name.endsWith("Job"))) {
+  for (const key of fileJobs()) {
     const construct = (Job: Function, args: Array<unknown>): object => {
       const job: object = Reflect.construct(Job, args)
       constructorArguments.set(job, args)
@@ -44,30 +61,25 @@ export const watchFileJobs = (interception: Interception): void => {
     }
     interception.replace(binding, key, new Proxy(binding[key], { construct }))
   }
-  // The functions with callbacks have saved the constructors, and graceful-fs or `promisify` may have saved these
-  // functions. A path then shows in only one place: just before it creates the job, Node reads the `href` of the path,
-  // to tell whether it is a URL. Under Jest, that happens in the main realm.
-  for (const { prototype } of runInThisContext("[String, Uint8Array, URL]")) {
-    const original = Object.getOwnPropertyDescriptor(prototype, "href")
-    interception.redefine(prototype, "href", {
-      ...original,
-      get(this: unknown): unknown {
-        latest.path = this
-        return original?.get?.call(this)
-      },
-    })
-  }
-  // Even a saved `appendFile` looks `writeFile` up.
+  // The functions with callbacks have saved the constructors. Even a saved `appendFile` looks `writeFile` up.
   for (const [key, options] of [["readFile", 1], ["writeFile", 2]] as const) {
     interception.substitute(fs, key, (_, args, original) => {
-      latest.flag = args[options]?.flag || undefined
+      call = { path: args[0], flag: args[options]?.flag }
       try {
         return original(...args)
       } finally {
-        latest.flag = undefined
+        call = undefined
       }
     })
   }
+  // graceful-fs and `promisify` save those functions in turn. A path then shows in only one place: just before it creates
+  // the job, Node reads its `href`, to tell whether it is a URL. Under Jest, that happens in the main realm. A Buffer
+  // gets no such getter, since `"href" in source` would take it for a URL.
+  interception.redefine(runInThisContext("String.prototype"), "href", {
+    get(this: string): undefined {
+      if (owningActor() !== undefined) probe = { path: this, place: captureLazily() }
+    },
+  })
 }
 
 /** Replaces a native function or job for actors. */

@@ -38,6 +38,13 @@ const DESTROYING: Arguments = {
   writeFile: ({ data }) => [data, "new"],
   "writeFile, to a URL": ({ data }) => [pathToFileURL(data), "new"],
   "writeFile, to a Buffer": ({ data }) => [Buffer.from(data), Buffer.from("new")],
+  "writeFile, to a URL of jsdom": ({ data }) => {
+    const url = pathToFileURL(data)
+    // This path must not be taken for that of the next call.
+    fs.existsSync(`${data}2`)
+    const fields = ["hostname", "href", "pathname", "protocol"].map((key) => [key, Reflect.get(url, key)])
+    return [Object.fromEntries(fields), "new"]
+  },
   "writeFile, flushed": ({ data }) => [data, "new", { flush: true }],
   writev: ({ handle }) => [handle.fd, [Buffer.from("new")]],
 }

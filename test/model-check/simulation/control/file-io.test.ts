@@ -4,7 +4,7 @@ import sqlite from "node:sqlite"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import v8 from "node:v8"
-import { expect, it } from "vitest"
+import { expect, it, onTestFinished, vi } from "vitest"
 import { simulate } from "../../../../model-check/simulation/index.ts"
 import { project } from "../project.ts"
 import { ADDS, DESTROYS, populate, type Target, targetIn } from "./file-functions.ts"
@@ -72,6 +72,29 @@ it.each<[string, (folder: string) => Promise<unknown>]>([
   const folder = newFolder()
   fs.writeFileSync(join(folder, "large"), Buffer.alloc(1_200_000))
   expect(await simulate((world) => world.process("a", () => use(folder)))).toMatchObject({ verdict: "holds", steps: 2 })
+})
+
+it("leaves a Buffer distinguishable from a URL", async () => {
+  const { verdict } = await simulate((world) => {
+    world.process("a", () => expect("href" in Buffer.from("a")).toBe(false))
+  })
+  expect(verdict).toBe("holds")
+})
+
+it("refuses a job that a later Node adds, before it runs", async () => {
+  const binding = Reflect.get(process, "binding")("fs")
+  const run = vi.fn<() => void>()
+  binding.ShredJob = class {
+    ondone(): void {}
+    run(): void {
+      run()
+      this.ondone()
+    }
+  }
+  onTestFinished(() => void delete binding.ShredJob)
+  await expect(simulate((world) => world.process("a", () => new binding.ShredJob("data").run())))
+    .rejects.toThrow("a does real I/O (ShredJob)")
+  expect(run).not.toHaveBeenCalled()
 })
 
 it("refuses a saved readFile of a log that a step has written", async () => {
