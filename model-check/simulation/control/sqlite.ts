@@ -4,7 +4,7 @@
  * @module
  */
 import sqlite from "node:sqlite"
-import { checkSqliteConnection } from "../remote/older-data.ts"
+import { checkSqliteConnection, refusalOfChange } from "../remote/older-data.ts"
 import type { Interception } from "./interception.ts"
 import { isOwnWork } from "./refusal.ts"
 
@@ -14,9 +14,7 @@ const USES = ["applyChangeset", "createTagStore", "exec", "prepare"]
 /** The connections that have passed the check. Even one that is closed and opened again keeps its file. */
 const checked = new WeakSet<object>()
 
-/** Guards the class `Database`, if a module exports one. */
-export const guardDatabases = (interception: Interception, exports: unknown): void => {
-  const prototype: object = Object(exports).Database?.prototype ?? {}
+const guardConnections = (interception: Interception, prototype: object): void => {
   for (const key of USES.filter((name) => Object.getOwnPropertyDescriptor(prototype, name)?.configurable)) {
     interception.substitute(prototype, key, (actor, args, original, connection) => {
       if (!checked.has(connection) && !isOwnWork(actor) && checkSqliteConnection(actor)) checked.add(connection)
@@ -25,5 +23,19 @@ export const guardDatabases = (interception: Interception, exports: unknown): vo
   }
 }
 
-/** Guards `node:sqlite`. `addons.ts` finds better-sqlite3. */
-export const guardSqlite = (interception: Interception): void => guardDatabases(interception, sqlite)
+/** Guards `node:sqlite`. Node 26.0 has only the older name of its class. */
+export const guardSqlite = (interception: Interception): void =>
+  guardConnections(interception, sqlite.DatabaseSync.prototype)
+
+/** Guards an addon, if it is better-sqlite3. */
+export const guardBetterSqlite = (interception: Interception, exports: unknown): void => {
+  const prototype: object = Object(exports).Database?.prototype ?? {}
+  guardConnections(interception, prototype)
+  if (!Object.getOwnPropertyDescriptor(prototype, "backup")?.configurable) return
+  interception.substitute(prototype, "backup", (actor, args, original) => {
+    const isOverwriting = typeof args[2] === "string" && !isOwnWork(actor)
+    const error = isOverwriting ? refusalOfChange(actor, { file: args[2], unlinks: false }) : undefined
+    if (error !== undefined) throw error
+    return original(...args)
+  })
+}

@@ -5,10 +5,14 @@
  * @module
  */
 import fs from "node:fs"
+import { createRequire } from "node:module"
 import { devNull } from "node:os"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { setTimeout as sleep } from "node:timers/promises"
+import { pathToFileURL } from "node:url"
+import { promisify } from "node:util"
+import { outside } from "../../../../model-check/simulation/base/actor.ts"
 import {
   type Scenario,
   simulate,
@@ -69,6 +73,15 @@ const daily = (
     use(db, sql)
   })
 
+/** The native class of better-sqlite3, as far as a backup needs it. */
+class Database {
+  backup(_: Database, __: string, file: string): void {
+    outside(() => fs.writeFileSync(file, ""))
+  }
+}
+
+const backingUp = (file: string): Case => later(() => new Database().backup(new Database(), "main", file))
+
 const now = (): number => Date.now()
 
 /** These would destroy the data. */
@@ -88,6 +101,7 @@ export const DESTRUCTIVE: Record<string, Case> = {
     return () => sweep()
   },
   "a sweep of SQLite": sweepingNotes(DAY, "notes.db"),
+  "a backup of better-sqlite3": backingUp("data"),
   "a job that opens SQLite for exec": daily("notes.db", now),
   "a job that opens SQLite for a statement": daily("notes.db", now, (db, sql) => db.prepare(sql).run()),
   "a job that opens SQLite for a tag store": daily("notes.db", now, (db) => db.createTagStore().run`delete from notes`),
@@ -105,6 +119,7 @@ export const HARMLESS: Record<string, Case> = {
   },
   "an append to the open file": whileOpen("a", (descriptor) => fs.writeSync(descriptor, "!")),
   "a new file in the older folder": later(() => (fs.writeFileSync("new", ""), fs.unlinkSync("new"))),
+  "a new file at a URL": later(() => promisify(fs.writeFile)(pathToFileURL("new"), "")),
   "an exclusive creation that fails": later(() => fs.promises.writeFile("data", "", { flag: "wx" }).catch(() => {})),
   "a change of mode": later(() => fs.chmodSync("data", 0o600)),
   "a write to the null device": later(() => fs.writeFileSync(devNull, "")),
@@ -115,6 +130,7 @@ export const HARMLESS: Record<string, Case> = {
     world.process("ann", () => {})
   },
   "a sweep of SQLite at the present": sweepingNotes(0, "notes.db"),
+  "a backup of better-sqlite3 to a new file": backingUp("backup.db"),
   "a job that opens SQLite, but never reads the date": daily("notes.db", () => 0),
   "a job that opens a copy of SQLite": (
     world,
@@ -146,6 +162,7 @@ const outcomeOf = (scenario: Scenario, options?: SimulationOptions): Promise<str
   simulate(scenario, options).then(({ verdict }) => verdict, ({ message, reason }) => `${reason}: ${message}`)
 
 if (process.argv[1] === import.meta.filename) {
+  Object.assign(createRequire(import.meta.url).cache, { "better_sqlite3.node": { exports: { Database } } })
   const outcomes: Record<string, string> = {}
   for (const [name, scenario] of Object.entries({ ...DESTRUCTIVE, ...HARMLESS, [UNDATED]: undated })) {
     process.chdir(join(process.argv[2], name))
