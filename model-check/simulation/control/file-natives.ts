@@ -72,9 +72,9 @@ export const watchFileJobs = (interception: Interception): void => {
       }
     })
   }
-  // graceful-fs and `promisify` save those functions in turn. A path then shows in only one place: just before it creates
-  // the job, Node reads its `href`, to tell whether it is a URL. Under Jest, that happens in the main realm. A Buffer
-  // gets no such getter, since `"href" in source` would take it for a URL.
+  // graceful-fs and `promisify` save those functions in turn. A path then shows in only one place: just before it
+  // creates the job, Node reads its `href`, to tell whether it is a URL. Under Jest, that happens in the main realm.
+  // A Buffer gets no such getter, since `"href" in source` would take it for a URL.
   interception.redefine(runInThisContext("String.prototype"), "href", {
     get(this: string): undefined {
       if (owningActor() !== undefined) probe = { path: this, place: captureLazily() }
