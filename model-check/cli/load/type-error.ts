@@ -16,7 +16,7 @@ const SENTENCE =
 
 /** The next offset of a name in a text, preferring its use as an object key. */
 const find = (name: string, text: string, from: number): number => {
-  const word = String.raw`(?<![\w$.])${name.replaceAll(/\W/g, String.raw`\$&`)}(?![\w$])`
+  const word = String.raw`(?<![\w$.])${RegExp.escape(name)}(?![\w$])`
   const places = [`${word}(?=["']?\\s*:)`, word].map((pattern) => text.slice(from).search(new RegExp(pattern)))
   return from + (places.find((place) => place >= 0) ?? 0)
 }
