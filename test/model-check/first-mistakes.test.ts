@@ -68,7 +68,7 @@ describe("a runtime without getOrInsertComputed, such as Node 24", () => {
   const { engines } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"))
   const rejection = {
     _tag: "UnsupportedRuntime",
-    message: `Touchstone needs Node ${/\d+/.exec(engines.node)} or later, or a runtime with the same built-ins, ` +
+    message: `Touchstone needs Node ${/\d+\.\d+/.exec(engines.node)} or later, or a runtime with the same built-ins, ` +
       "but this one has no Map.prototype.getOrInsertComputed",
   }
   const lamp = model({ name: "lamp", initial: { on: false }, actions: { switchOn } })

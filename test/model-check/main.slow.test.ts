@@ -7,13 +7,13 @@ it.each([["bun", "Bun"], ["deno", "Deno"]])("the command names the Node that it 
   expect(await touchstoneWith({ NODE_OPTIONS }, "check", "consensus")).toEqual({
     status: 2,
     stdout: "",
-    stderr: `the touchstone command needs Node 26 or later, but this is ${name} 1.2.3; ` +
+    stderr: `the touchstone command needs Node 26.1 or later, but this is ${name} 1.2.3; ` +
       "run it with npx touchstone\n",
   })
 })
 
 it("the command names the Node that it needs under an older one", async () => {
-  const NODE_OPTIONS = `--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'25.9.0'})`
+  const NODE_OPTIONS = `--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'26.0.0'})`
   expect(await touchstoneWith({ NODE_OPTIONS }, "check", "consensus"))
-    .toEqual({ status: 2, stdout: "", stderr: "touchstone needs Node 26 or later, but this is Node 25.9.0\n" })
+    .toEqual({ status: 2, stdout: "", stderr: "touchstone needs Node 26.1 or later, but this is Node 26.0.0\n" })
 })

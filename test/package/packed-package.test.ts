@@ -494,7 +494,7 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
       const script = `delete Map.prototype.getOrInsertComputed
         await import("${entryPoint}").catch((error) => console.log(error.message))`
       const { output } = await execute(process.execPath, ["--input-type=module", "--eval", script], project)
-      expect(output, `the entry point ${entryPoint}`).toMatch(/^Touchstone needs Node 26 or later, .*\n$/)
+      expect(output, `the entry point ${entryPoint}`).toMatch(/^Touchstone needs Node 26\.1 or later, .*\n$/)
     }
   })
 

@@ -17,7 +17,7 @@ export class UnsupportedRuntime extends Data.TaggedError("UnsupportedRuntime")<{
   readonly missing: string
 }> {
   override get message(): string {
-    return `Touchstone needs Node 26 or later, or a runtime with the same built-ins, but this one has no ${this.missing}`
+    return `Touchstone needs Node 26.1 or later, or a runtime with the same built-ins, but this one has no ${this.missing}`
   }
 }
 
