@@ -93,6 +93,20 @@ describe("an undeclared server behind a remote", () => {
     expect((await simulate(scenario, { faults: { pause: 1, maxDelay: MINUTE / 2 } })).verdict).toBe("holds")
   })
 
+  it.each(["the teardown", "the remote"])("gets no sweep at shutdown by a date that %s reads", async (reader) => {
+    await using server = await listening()
+    const scenario: Scenario = (world) => {
+      const sweep = world.remote(
+        "store",
+        (now = Date.now()) => bodyOf(get(`${server.origin}/${now}`, { agent: false })),
+      )
+      world.process("ann", () => sleep(1_440 * MINUTE))
+      world.teardown(() => reader === "the remote" ? sweep() : sweep(Date.now()))
+    }
+    await expect(simulate(scenario)).rejects.toMatchObject(refusal(server.port))
+    expect(server.seen.requests).toBe(0)
+  })
+
   it.each([["code that never reads the date", "a process", false], ["the teardown", "the teardown", true]])(
     "gets the requests of %s",
     async (_, by, readsDate) => {
