@@ -404,7 +404,10 @@ it("names the suspects if random walks find no violation", () => {
 })
 
 it("does not suspect a guard that only skips a stuttering step, which a safety property cannot see", () => {
-  const actions = { save: action((s) => s.draft !== s.saved && { saved: s.draft }) }
+  const actions = {
+    save: action((s) => s.draft !== s.saved && { saved: s.draft }),
+    toggle: action((s) => ({ x: 1 - s.x })),
+  }
   const properties = { p: always((s) => s.n === 0) }
   expect(outcomeOf(modelOf({ actions, properties }), { search: "walk", walks: 3 })).toBe("incomplete")
 })
