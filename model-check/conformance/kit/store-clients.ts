@@ -233,4 +233,4 @@ const runWithControls = async <Case extends string, Plan>(
 
 /** Runs a kit for clients of a store. */
 export const runClientKit: typeof runWithControls = (kit, settings) =>
-  kit.connector.closeAfter(runWithControls(kit, settings))
+  runWithControls(kit, settings).finally(() => kit.connector.close())

@@ -145,4 +145,4 @@ const runWithControls = async <Case extends string, Plan extends ServicePlan>(
 
 /** Runs a kit for services. */
 export const runServiceKit: typeof runWithControls = (kit, settings) =>
-  kit.connector.closeAfter(runWithControls(kit, settings))
+  runWithControls(kit, settings).finally(() => kit.connector.close())

@@ -62,9 +62,4 @@ export class Fixture {
   async close(): Promise<void> {
     for (const cleanup of this.cleanups.splice(0)) await cleanup()
   }
-
-  /** Throws if `close` has left a database changed, unless that would hide a violation. */
-  requireReset({ verdict }: { readonly verdict: string }): void {
-    if (this.resetError !== undefined && verdict !== "violated") throw this.resetError
-  }
 }

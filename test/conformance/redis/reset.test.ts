@@ -64,6 +64,22 @@ it("starts every execution with the same keys, and leaves them with their deadli
   expect(await admin.strLen(Buffer.of(0, 255))).toBe(2)
 })
 
+it.each([
+  [true, /cannot copy and restore the keys of Redis: NOPERM[^\n]*$/],
+  [false, /NOPERM.*had a violation/s],
+])("fails if the last execution, whose check returns %s, cannot be undone", async (passes, error) => {
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
+  onTestFinished(async () => {
+    warn.mockRestore()
+    await Promise.all(["ACL SETUSER default +restore", "FUNCTION FLUSH"].map(send))
+  })
+  const scenario: Scenario = async (world) => {
+    await increments(true)(world)
+    return () => send("ACL SETUSER default -restore").then(() => passes)
+  }
+  await expect(simulate(scenario, { ...OPTIONS, maxExecutions: 1 })).rejects.toThrow(error)
+})
+
 it("lets a key that was there before expire in virtual time, in every execution", async () => {
   const { executions, verdict } = await simulate((world) => {
     world.server(url, { reset: true })

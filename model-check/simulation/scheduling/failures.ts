@@ -6,7 +6,7 @@
  */
 import type { SimulatedViolation } from "../base/ending.ts"
 import type { Granularity } from "../base/granularity.ts"
-import type { Sample } from "../scheduling/sample.ts"
+import type { Sample } from "./sample.ts"
 
 /** A violation, and the choices that have led to it. */
 interface Failure {
