@@ -25,7 +25,7 @@ const RANK = {
 /** Unlike the schemas of the server, `public` is the user's. */
 const SCHEMAS = "select tableoid, * from pg_namespace where nspname !~ '^(pg_|information_schema$)'"
 
-/** Everything that can be created and dropped on its own, of any kind. So nothing can get lost unnoticed. */
+/** The schemas, and everything that depends on another object, of any kind. So no cascade can go unnoticed. */
 export const OBJECTS = `
   select classid, objid, 0 from pg_depend where objid >= 16384 and classid <> 'pg_attrdef'::regclass
     group by classid, objid having not bool_or(deptype in ('i', 'e', 'P') and objsubid = 0)
@@ -114,13 +114,16 @@ const DEFINITIONS = [
       else format('create materialized view %s %s as %s with %s data', relation, ${ACCESS_METHOD},
         rtrim(pg_get_viewdef(oid), ';'), case when not relispopulated then 'no' end) end, true
     from relations where relkind in ('v', 'm')`,
+  // Only its hidden triggers show that a foreign key is disabled.
   `select pg_constraint.tableoid, pg_constraint.oid,
       case contype when 'n' then ${RANK.notNull} when 'f' then ${RANK.other} else ${RANK.constraint} end,
-      format('alter %s add constraint %I %s', coalesce('table ' || relation, 'domain ' || contypid::regtype), conname,
-        pg_get_constraintdef(pg_constraint.oid)), conislocal and conparentid = 0
+      format('alter %s add constraint %I %s%s', coalesce('table ' || relation, 'domain ' || contypid::regtype), conname,
+        pg_get_constraintdef(pg_constraint.oid), (select ' -- disabled' from pg_trigger
+          where tgconstraint = pg_constraint.oid and tgenabled = 'D' limit 1)), conislocal and conparentid = 0
     from pg_constraint left join relations on relations.oid = conrelid
     where contype <> 't' and (relation is not null or contypid in (select oid from types))`,
-  `select tableoid, oid, ${RANK.index}, replace(pg_get_indexdef(oid), ' ON ONLY ', ' ON '), not relispartition
+  `select tableoid, oid, ${RANK.index},
+      replace(pg_get_indexdef(oid), format('INDEX %I ON ONLY ', relname), format('INDEX %I ON ', relname)), not relispartition
     from relations where relkind in ('i', 'I')
       and oid not in (select conindid from pg_constraint where contype in ('p', 'u', 'x'))`,
   `select pg_trigger.tableoid, pg_trigger.oid, ${RANK.other}, pg_get_triggerdef(pg_trigger.oid), tgparentid = 0
@@ -133,6 +136,8 @@ const DEFINITIONS = [
       (select 'to ' || string_agg(nullif(role, 0)::regrole::text, ', ') from unnest(polroles) as role),
       'using (' || pg_get_expr(polqual, polrelid) || ')', 'with check (' || pg_get_expr(polwithcheck, polrelid) || ')'), true
     from pg_policy join relations on relations.oid = polrelid`,
+  // It depends on nothing, so it is not among the `OBJECTS`.
+  `select tableoid, oid, ${RANK.other}, null, false from pg_publication`,
 ]
 
 /** The statement that drops an object, with all that depends on it. */
@@ -144,13 +149,22 @@ const REMOVAL = `case
     from pg_attribute where (attrelid, attnum) = (id, position))
   else format('drop %s %s', replace(type, ' object', ''), identity) end || ' cascade'`
 
-/** Rows for the privileges in `privileges`, whose statements start with `prefix`, and name `target`. */
+/** The statements `granting` and `revoking` for a row of `aclexplode`, which start with `prefix`, and name `target`. */
+const changesOfPrivilege = (prefix: string, target: string): string => `
+  coalesce(nullif(grantee, 0)::regrole::text, 'public') as role,
+  concat_ws(' ', ${prefix}, 'grant', privilege_type, ${target}, 'to', role,
+    case when is_grantable then 'with grant option' end) as granting,
+  concat_ws(' ', ${prefix}, 'revoke', privilege_type, ${target}, 'from', role, 'cascade') as revoking`
+
+/** The objects that a row of `pg_default_acl` applies to. */
+const DEFAULT_TARGET = `'on ' || case defaclobjtype when 'r' then 'tables' when 'S' then 'sequences'
+  when 'f' then 'routines' when 'T' then 'types' when 'n' then 'schemas' else 'large objects' end`
+
+/** Rows for the privileges in the column `privileges` of `source`. */
 const grants = (object: string, source: string, target: string, prefix = "''"): string => `
   select ${object}, concat_ws(' ', ${prefix}, 'privilege', privilege_type, ${target}, 'for', role, is_grantable,
-      nullif(grantor, owner)::regrole),
-    concat_ws(' ', ${prefix}, 'grant', privilege_type, ${target}, 'to', role, case when is_grantable then 'with grant option' end),
-    concat_ws(' ', ${prefix}, 'revoke', privilege_type, ${target}, 'from', role, 'cascade')
-  from ${source}, aclexplode(privileges), coalesce(nullif(grantee, 0)::regrole::text, 'public') as role`
+      nullif(grantor, owner)::regrole), granting, revoking
+  from ${source}, aclexplode(privileges), ${changesOfPrivilege(prefix, target)}`
 
 /**
  * The properties of objects: the catalog, id and column, a name, and the statements that set it and that remove it. Some
@@ -212,9 +226,19 @@ const ASPECTS = [
   grants(
     "'pg_namespace'::regclass, defaclnamespace, 0",
     "(select *, defaclacl as privileges, defaclrole as owner from pg_default_acl where defaclnamespace > 0) as own",
-    "case defaclobjtype when 'r' then 'on tables' when 'S' then 'on sequences' when 'f' then 'on routines' else 'on types' end",
+    DEFAULT_TARGET,
     "format('alter default privileges for role %s in schema %s', owner::regrole, defaclnamespace::regnamespace)",
   ),
+  // A role's defaults for all schemas replace the built-in ones, so only their differences count.
+  `select 'pg_authid'::regclass, defaclrole, 0, setting, setting, removal
+    from pg_default_acl, acldefault(replace(defaclobjtype::text, 'S', 's')::"char", defaclrole) as built_in, lateral (
+      select true, * from (select * from aclexplode(defaclacl) except select * from aclexplode(built_in)) as granted
+      union all select false, * from (select * from aclexplode(built_in) except select * from aclexplode(defaclacl)) as revoked
+    ) as differences(is_granted), format('alter default privileges for role %s', defaclrole::regrole) as prefix,
+      ${changesOfPrivilege("prefix", DEFAULT_TARGET)},
+      lateral (select granting, revoking where is_granted union all select revoking, granting where not is_granted)
+        as change(setting, removal)
+    where defaclnamespace = 0`,
   `select classoid, objoid, objsubid, 'comment', start || quote_literal(description), start || 'null'
     from pg_description, pg_identify_object(classoid, objoid, objsubid), format('comment on %s %s is ',
       regexp_replace(type, '.* (?=column|constraint)| object', ''),
@@ -251,7 +275,7 @@ export const PARTS = `
 const CONTENTS = {
   "pg_class where oid >= 16384": `relname, relnamespace, relowner, relacl, reloptions, reltablespace, relpersistence,
     relam, relispopulated, relrowsecurity, relforcerowsecurity, relreplident`,
-  "pg_trigger where not tgisinternal": "oid, tgname, tgenabled",
+  "pg_trigger where not tgisinternal or tgenabled = 'D'": "oid, tgname, tgenabled",
   "pg_rewrite where oid >= 16384": "oid, rulename, ev_enabled",
   "pg_index where indisclustered or indisreplident": "indexrelid, indisclustered, indisreplident",
 }
@@ -259,9 +283,9 @@ const CONTENTS = {
 const CATALOGS = [
   "pg_depend where objid >= 16384",
   "pg_attribute where attrelid >= 16384 and attnum > 0",
-  "pg_description where objoid >= 16384",
+  "pg_description where objoid >= 16384 or classoid = 'pg_namespace'::regclass",
   ...["pg_type", "pg_proc", "pg_constraint"].map((catalog) => `${catalog} where oid >= 16384`),
-  ...["pg_namespace", "pg_enum", "pg_policy", "pg_sequence", "pg_extension", "pg_default_acl"],
+  ...["pg_namespace", "pg_enum", "pg_policy", "pg_sequence", "pg_extension", "pg_default_acl", "pg_publication"],
 ]
 
 /** An expression that changes whenever the {@link PARTS} do, and is much cheaper. */

@@ -8,7 +8,7 @@
  * @module
  */
 import { OBJECTS } from "./schema-parts.ts"
-import { COPY, MIGRATED, NOT_THE_USERS } from "./snapshot-names.ts"
+import { COPY, MIGRATED, REPLACED } from "./snapshot-names.ts"
 import { SAVE_SCHEMA } from "./snapshot-schema.ts"
 import { restoredInSql } from "./stored-sql.ts"
 
@@ -17,10 +17,13 @@ const FORMAT = 3
 /** Gives a copy the number of its format. */
 export const SAVE_FORMAT = `create table ${COPY}.format as select ${FORMAT} as number;`
 
+/** The names that formats 1 and 2 leave out. They include a user's `pg_template`. */
+const OMITTED = `'\\m(pg_(toast|temp)\\w*|${COPY}|${REPLACED}\\d+)\\M'`
+
 /** The table `objects` of formats 1 and 2, for the present schema. */
 const NAMES = `
   select type, identity from (${OBJECTS}) as objects(class, id, position), pg_identify_object(class, id, position)
-  where identity !~ ${NOT_THE_USERS}`
+  where identity !~ ${OMITTED}`
 
 /** The table `definitions` of format 2, for the present schema. */
 const DEFINITIONS = `
@@ -36,11 +39,11 @@ const DEFINITIONS = `
     union all select 'table ' || oid::regclass, concat_ws(' ', relkind, relpersistence, relrowsecurity, relforcerowsecurity)
       from pg_class where oid >= 16384 and relkind in ('r', 'p') and relpersistence <> 't'
     union all select 'constraint ' || identity, replace(pg_get_constraintdef(oid), ' NOT VALID', '')
-      from pg_constraint, pg_identify_object(tableoid, oid, 0) where oid >= 16384 and identity !~ ${NOT_THE_USERS}
+      from pg_constraint, pg_identify_object(tableoid, oid, 0) where oid >= 16384 and identity !~ ${OMITTED}
     union all select 'type ' || oid::regtype, concat_ws(' ', format_type(typbasetype, typtypmod), typnotnull,
         array(select enumlabel from pg_enum where enumtypid = pg_type.oid order by enumsortorder))
       from pg_type where oid >= 16384 and typtype in ('d', 'e')
-  ) as definitions(name, definition) where name !~ ${NOT_THE_USERS}`
+  ) as definitions(name, definition) where name !~ ${OMITTED}`
 
 /** Migrates a copy of format 1. Its tables show the types of their columns, unless they are kept as text. */
 const ADD_DEFINITIONS = `

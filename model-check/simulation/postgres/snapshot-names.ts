@@ -11,7 +11,7 @@ export const COPY = "touchstone_reset"
 export const REPLACED = "touchstone_replaced_"
 
 /** An SQL pattern for the names of temporary objects, of the server's own, and of ours. */
-export const NOT_THE_USERS = `'\\m(pg_(toast|temp)\\w*|${COPY}|${REPLACED}\\d+)\\M'`
+export const NOT_THE_USERS = `'\\m(pg_toast|pg_(toast_)?temp(_\\d+)?|${COPY}|${REPLACED}\\d+)\\M'`
 
 /** The SQLSTATE of a restoration that has found a change of the schema which it cannot, or must not, undo. */
 export const MIGRATED = "TS001"

@@ -17,10 +17,17 @@ const MAX_ROUNDS = 30
 /** Dropped columns count towards PostgreSQL's limit of 1,600. This leaves room for the columns of one execution. */
 const MAX_WIDTH = 1_000
 
-/** Names of objects have their schemas only if no search path hides them. The user's own functions may need theirs. */
+/** Names of objects have their schemas only if no search path hides them. */
 export const withFullNames = (block: string): string => `
   declare path text := current_setting('search_path');
   begin set local search_path = pg_catalog; ${block} perform set_config('search_path', path, true); end;`
+
+/**
+ * For statements within {@link withFullNames} that may call the user's functions, whose bodies can rely on the search
+ * path. Any query of a table may, if it has an index on an expression.
+ */
+export const onSearchPath = (statements: string): string => `
+  perform set_config('search_path', path, true); ${statements} set local search_path = pg_catalog;`
 
 /** The number of columns that each table has ever had. */
 const WIDTHS = `
@@ -35,14 +42,18 @@ export const SAVE_SCHEMA = `
     from (${PARTS}) as now;
   create table ${COPY}.widths as ${WIDTHS};`
 
-/** The parts that are new, and then those that are gone or have changed. A new object takes its aspects along. */
+/**
+ * The parts that are new, and then those that are gone or have changed. A new object takes its aspects along. A role is
+ * no part, but has aspects.
+ */
 const DIFFERENCES = `
   select name, aspect, saved.name is null as is_new, now.name is null as is_gone, saved.is_restorable,
     saved.statement, now.statement as printed, removal,
     concat('the ', name, case when aspect = '' and saved.name is null then ' is new'
       when aspect = '' and now.name is null then ' is gone' else ' has changed' end) as change
   from ${COPY}.parts as saved full join (${PARTS}) as now using (name, aspect)
-  where case when saved.name is null then aspect = '' or name in (select name from ${COPY}.parts)
+  where case when saved.name is null then aspect = '' or now.class = 'pg_authid'::regclass
+      or name in (select name from ${COPY}.parts)
     else now.name is null or saved.statement is distinct from now.statement end
   order by is_new desc, coalesce(saved.rank, now.rank), aspect <> '', coalesce(saved.id, now.id), name`
 
@@ -68,7 +79,7 @@ const NOTE_REASON = "if item.name = obstacle then reason := coalesce(reason, sql
 
 /** Creates or sets a part. If another version of it is in the way, this drops that, and the next round creates it. */
 const CREATE = attempt(
-  "execute item.statement; just_created := just_created || (item.name || item.aspect);",
+  `${onSearchPath("execute item.statement;")} just_created := just_created || (item.name || item.aspect);`,
   `${NOTE_REASON}
   awaits_rows := awaits_rows or sqlstate ~ '^2[23]';
   if item.removal is not null then ${attempt("execute item.removal; just_created := '{}';")} end if;`,
