@@ -54,7 +54,7 @@ const tableAt = (tokens: Tokens, index: number): string | undefined => {
 }
 
 /** Stands for all tables of the catalogue. */
-const CATALOG = "pg_catalog"
+export const CATALOG = "pg_catalog"
 
 const DEFINITION = /^(?:create|alter|drop)$/
 
@@ -67,28 +67,31 @@ const readsCatalog = (tokens: Tokens, tables: ReadonlyArray<string>): boolean =>
 const definedAt = (tokens: Tokens, index: number): string | undefined =>
   /^(?:if|not|exists)$/.test(syntaxAt(tokens, index + 1)) ? definedAt(tokens, index + 1) : tableAt(tokens, index + 1)
 
-/** The tables that a query names. A definition writes its table, and the catalogue. */
+/** The tables that a query names. */
 export const accessOf = (sql: string): Access => {
   const statements = statementsOf(sql)
   const reads: Array<string> = []
   const writes: Array<string> = []
+  const defines: Array<string> = []
   for (const tokens of statements) {
     const isDefinition = DEFINITION.test(syntaxAt(tokens, 0))
     const earlierReads = reads.length
-    if (isDefinition) writes.push(CATALOG)
+    if (isDefinition) defines.push(CATALOG)
     for (const index of tokens.keys()) {
       const [previous, word] = [syntaxAt(tokens, index - 1), syntaxAt(tokens, index)]
       const isDefined = isDefinition && word === "table"
       const table = isDefined ? definedAt(tokens, index) : tableAt(tokens, index + 1)
       if (table === undefined) continue
+      if (isDefined) defines.push(table)
       // `FOR UPDATE`, `FOR NO KEY UPDATE` and `DO UPDATE` name no table, nor does `ON UPDATE` in a definition.
       const isUpdate = word === "update" && !isDefinition && !/^(?:for|key|do|then)$/.test(previous)
-      if (isDefined || isUpdate || word === "into" || (previous === "delete" && word === "from")) writes.push(table)
+      if (isUpdate || word === "into" || (previous === "delete" && word === "from")) writes.push(table)
       else if (/^(?:from|join|table)$/.test(word)) reads.push(table)
     }
     if (readsCatalog(tokens, reads.slice(earlierReads))) reads.push(CATALOG)
   }
+  const access = { reads, writes, ...defines.length > 0 && { defines } }
   const outline = [0, 1].map((index) => syntaxAt(statements[0] ?? [], index)).join(" ")
-  if (/^(?:begin|start) /.test(outline)) return { reads, writes, transaction: "start" }
-  return /^(?:commit|end|rollback) (?!to)/.test(outline) ? { reads, writes, transaction: "end" } : { reads, writes }
+  if (/^(?:begin|start) /.test(outline)) return { ...access, transaction: "start" }
+  return /^(?:commit|end|rollback) (?!to)/.test(outline) ? { ...access, transaction: "end" } : access
 }

@@ -76,9 +76,9 @@ const statementsOf = (lines: ReadonlyArray<Line>): Array<Statement> =>
   lines.flatMap((line, position) => {
     const { event } = line.choice
     const access = event?.kind === "request" ? event.message.access : undefined
-    return access === undefined
-      ? []
-      : [{ ...access, line, position, sender: line.sender!, subject: event!.describe("") }]
+    if (access === undefined) return []
+    const writes = [...access.writes, ...access.defines ?? []]
+    return [{ ...access, writes, line, position, sender: line.sender!, subject: event!.describe("") }]
   })
 
 const raise = ({ line }: Statement, rank: number): void => void (line.rank = Math.max(line.rank, rank))

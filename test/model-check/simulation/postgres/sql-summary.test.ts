@@ -17,12 +17,18 @@ it.each([
   ["insert into stock select * from item on conflict (id) do update set n = 1", ["item"], ["stock"]],
   ["with gone as (delete from item returning *) update stock set n = 'from x'", [], ["item", "stock"]],
   ["rollback to savepoint one", [], []],
-  ["create table if not exists app.log (id int references item on update cascade)", [], ["pg_catalog", "log"]],
-  ["alter table only item add tier int; drop index by_id", [], ["pg_catalog", "item", "pg_catalog"]],
   [`select 1 from "information_schema".tables`, ["tables", "pg_catalog"], []],
   ["select from pg_class", ["pg_class", "pg_catalog"], []],
   ["select to_regclass('log'), pg_advisory_lock(1)", ["pg_catalog"], []],
 ])("finds the tables of %s", (sql, reads, writes) => expect(accessOf(sql)).toEqual({ reads, writes }))
+
+it.each([
+  ["create table if not exists app.log (id int references item on update cascade)", ["log"], ["pg_catalog", "log"]],
+  ["alter table only item add tier int; drop index by_id", ["item"], ["pg_catalog", "item", "pg_catalog"]],
+  ["create index if not exists by_id on item (id)", [], ["pg_catalog"]],
+])("tells a definition, which may be a warm-up, from a write: %s", (sql, reads, defines) => {
+  expect(accessOf(sql)).toEqual({ reads, writes: [], defines })
+})
 
 it("accepts any text", async () => {
   const word = fc.constantFrom("select", "returning", "from", "update", "only", "(", ")", ";", ".", "'", COLUMNS)
