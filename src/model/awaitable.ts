@@ -20,6 +20,7 @@ import { invalid } from "./validation/definition.ts"
  * @category Checking
  */
 export interface Awaitable<A, E = never, R = never> extends Effect.Effect<A, E, R> {
+  /** Runs the Effect on the first call. `await` calls this. */
   then<B = A, C = never>(
     this: Effect.Effect<A, E>,
     onSuccess?: ((value: A) => B | PromiseLike<B>) | null,
