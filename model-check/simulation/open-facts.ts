@@ -7,7 +7,7 @@
  */
 import type { Findings } from "./findings.ts"
 import { type Main, type Pass, type Searched, withUnfinished } from "./pass.ts"
-import { Failures } from "./search/failures.ts"
+import { Failures } from "./scheduling/failures.ts"
 import { parseToken } from "./search/replay-token.ts"
 import { near } from "./stale-tokens.ts"
 
