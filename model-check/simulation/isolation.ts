@@ -22,7 +22,10 @@ const repeated = async ({ result }: Findings, main: Main): Promise<Findings | un
   const nearby = near(parseToken(result.replay))
   const { findings } = await main.again("main", { maxTotalSteps: main.result.steps }, async (progress) => {
     const end = await nearby(progress)
-    if (end !== undefined) progress.executions = main.result.executions + result.executions
+    if (end === undefined) return undefined
+    // The result counts the passes that have found the violation.
+    progress.executions = main.result.executions + result.executions
+    progress.steps = main.result.steps + result.steps
     return end
   })
   return findings?.result.violation || findings?.isSuspect ? findings : undefined

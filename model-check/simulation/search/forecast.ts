@@ -29,6 +29,9 @@ const WAITING = 2
 /** The part of `maxSeconds` that must be left for the reduction. */
 const RESERVE = 1 / 4
 
+/** Recording slows a fast execution down by a fifth. So after the `first` executions, it takes `oneIn` so many. */
+const RECORDED = { first: 256, oneIn: 8 }
+
 /** A larger graph would slow the search down. */
 const MAX_STATES = 50_000
 
@@ -87,11 +90,20 @@ const recording = (strategy: Strategy, steps: Array<Step>): Strategy => (choices
   return index
 }
 
+/** The CPU time at its start, and the real time of its executions, without those of the search with long delays. */
+const newPeriod = (): { readonly cpuTime: number; executions: number; real: number } => ({
+  cpuTime: cpuTime(),
+  executions: 0,
+  real: 0,
+})
+
 /** Compares the size of a search with its speed, after each period. */
 export class Forecast {
   readonly #graph = new ScheduleGraph()
   readonly #progress: Progress
-  #period = { executions: 0, cpu: 0, real: 0 }
+  #period = newPeriod()
+  /** Read only after a recorded execution, since that is a system call. */
+  #cpuTime = 0
   /** The first period does not count, since it loads and compiles the code. */
   #isWarm = false
 
@@ -107,22 +119,24 @@ export class Forecast {
   /** The same enumeration, whose executions it records and times. */
   *observing<End>(enumeration: Enumeration<End>): Enumeration<End> {
     let next = enumeration.next()
-    while (!next.done) {
+    for (let index = 0; !next.done; index++) {
       const trial = next.value
+      const isRecorded = index < RECORDED.first || index % RECORDED.oneIn === 0
       const steps: Array<Step> = []
-      const since = { cpu: 0, real: 0 }
+      let since = 0
       const start = (): Strategy => {
-        since.cpu = cpuTime()
-        since.real = realTime()
-        return recording(trial.start(), steps)
+        since = realTime()
+        return isRecorded ? recording(trial.start(), steps) : trial.start()
       }
       const run = yield { ...trial, start }
       this.#period.executions++
-      this.#period.cpu += cpuTime() - since.cpu
-      this.#period.real += realTime() - since.real
-      // Whether an idle instant has other orders depends on earlier instants, which a state does not show.
-      const known = steps.slice(0, Math.min(run.reached, run.idleInstants[0]?.step ?? Infinity))
-      this.#graph.add(known, mixText(Number(trial.granularity.delaysAnyEvent), trial.granularity.fibers))
+      this.#period.real += realTime() - since
+      if (isRecorded) {
+        this.#cpuTime = cpuTime()
+        // Whether an idle instant has other orders depends on earlier instants, which a state does not show.
+        const known = steps.slice(0, Math.min(run.reached, run.idleInstants[0]?.step ?? Infinity))
+        this.#graph.add(known, mixText(Number(trial.granularity.delaysAnyEvent), trial.granularity.fibers))
+      }
       next = enumeration.next(run)
     }
     return next.value
@@ -130,14 +144,15 @@ export class Forecast {
 
   /** Whether a period has ended, and shows that the search cannot finish. */
   isHopeless(): boolean {
-    const { cpu, executions, real } = this.#period
+    const { executions, real } = this.#period
+    const cpu = this.#cpuTime - this.#period.cpuTime
     if (cpu < PERIOD) return false
     const { bound = 0, cut, excludesIsolation, session: { assumptions, deadline, settings } } = this.#progress
     // After a cut, the reduction could not give `holds` either. A kit has no option `isolated`.
     const mayReduce = cut === undefined && !excludesIsolation && !assumptions.isOfKit
     const hasTime = deadline.remaining / 1_000 > RESERVE * settings.maxSeconds
     const mayGiveUp = this.#isWarm && bound >= DEVIATIONS && mayReduce && hasTime
-    this.#period = { executions: 0, cpu: 0, real: 0 }
+    this.#period = newPeriod()
     this.#isWarm = true
     const seconds = Math.min(real, WAITING * cpu) / executions / 1_000
     return mayGiveUp && this.schedules * seconds > MARGIN * settings.maxSeconds
