@@ -257,7 +257,7 @@ it.each<[Array<string>, PoolConfig, string]>([
     }, own).then(() => "locked", ({ code }) => code)
     assert.equal(`${outcome} after ${Date.now() - start}`, expected)
   }
-  expect((await explore([holder, waiter], {}, own)).report).toMatch(/^holds/)
+  expect((await explore([holder, waiter], { faults: { late: 0 } }, own)).report).toMatch(/^holds/)
 })
 
 it("ends a cycle of lock waits by a timeout that is shorter than deadlock_timeout", async () => {

@@ -57,6 +57,18 @@ it("sweeps only the overdue one of two invoices that are dated outside the scena
   expect(report).toMatch(/^holds/)
 })
 
+it("says that a violation depends on the server's time of day", async () => {
+  let first: number | undefined
+  const { report } = await simulate((world) => {
+    const redis = resetting(world)
+    world.process("api", async () => {
+      const timeOfDay = Number((await redis.time())[0]) * 1_000 % DAY
+      expect(timeOfDay).not.toBe(first ??= timeOfDay)
+    })
+  }, LIMITS)
+  expect(report).toMatch(/^violated[^]*depends on the time of day/)
+})
+
 it("passes a rate limiter twice in a row if the test waits for a whole minute, as the guide advises", async () => {
   const scenario: Scenario = (world) => {
     const redis = resetting(world)
