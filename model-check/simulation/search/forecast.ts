@@ -104,8 +104,10 @@ export class Forecast {
   #period = newPeriod()
   /** Read only after a recorded execution, since that is a system call. */
   #cpuTime = 0
-  /** The first period does not count, since it loads and compiles the code. */
+  /** The first period is not enough, since it loads and compiles the code. */
   #isWarm = false
+  /** The seconds of an execution in the fastest period, since a load may pass. */
+  #seconds = Infinity
 
   constructor(progress: Progress) {
     this.#progress = progress
@@ -154,7 +156,7 @@ export class Forecast {
     const mayGiveUp = this.#isWarm && bound >= DEVIATIONS && mayReduce && hasTime
     this.#period = newPeriod()
     this.#isWarm = true
-    const seconds = Math.min(real, WAITING * cpu) / executions / 1_000
-    return mayGiveUp && this.schedules * seconds > MARGIN * settings.maxSeconds
+    this.#seconds = Math.min(this.#seconds, Math.min(real, WAITING * cpu) / executions / 1_000)
+    return mayGiveUp && this.schedules * this.#seconds > MARGIN * settings.maxSeconds
   }
 }
