@@ -2,7 +2,8 @@
  * The clock starts at the present, so a correct program that counts by the minute, the hour or the day may fail only at
  * some times. This runs a violation's schedule from other starts, to tell the user if that is so.
  *
- * Those starts lie in the past, since a clean-up job could find the user's data expired at a later date.
+ * Those starts lie in the past, since a clean-up job could find the user's data expired at a later date. An
+ * execution that would change older or undeclared data is refused there too (`remote/older-data.ts`).
  *
  * @module
  */

@@ -93,6 +93,22 @@ describe("an undeclared server behind a remote", () => {
     expect((await simulate(scenario, { faults: { pause: 1, maxDelay: MINUTE / 2 } })).verdict).toBe("holds")
   })
 
+  it("gets no request with a past date while a violation is tried at other times of day", async () => {
+    await using server = await listening()
+    const started = Date.now()
+    const dates: Array<number> = []
+    const { verdict } = await simulate((world) => {
+      const report = world.remote("store", (now: number) => {
+        dates.push(now)
+        return bodyOf(get(server.origin, { agent: false }))
+      })
+      world.process("ann", () => report(Date.now()))
+      return () => false
+    })
+    expect(verdict).toBe("violated")
+    expect(dates.filter((date) => date < started)).toEqual([])
+  })
+
   it.each(["the teardown", "the remote"])("gets no sweep at shutdown by a date that %s reads", async (reader) => {
     await using server = await listening()
     const scenario: Scenario = (world) => {
