@@ -20,6 +20,9 @@ import { searchSlowCalls } from "./search/slow-calls.ts"
 import { searchSlowCommits } from "./search/slow-commits.ts"
 import { asViolation, whySkipped, withSkipped } from "./split-writes.ts"
 
+/** The part of `maxSeconds` that a short pass has at least, even if the main one has used them up. */
+const MIN_TIME = 1 / 20
+
 /** The steps of a pass: a fifth of those of the main one, but at least `floor`. */
 const shareOf = ({ result }: Main, floor: number): number => Math.max(floor, Math.ceil(result.steps / 5))
 
@@ -72,6 +75,12 @@ const REDUCED: Pass = {
 /** A test that has a `maxDelay` for its pauses has said that nothing takes longer. */
 const latencyOf = ({ session }: Main): number => Math.min(SLOW_CALL, session.settings.faults.maxDelay)
 
+/** `maxDelay` also limits pauses, so a test that has them must keep its own. */
+const answersOf = (main: Main): string =>
+  main.session.settings.faults.pause > 0
+    ? "add late: 1 to your faults, and otherwise late: 0"
+    : `add the option { faults: { late: 1, maxDelay: ${latencyOf(main)} } }, and otherwise { faults: { late: 0 } }`
+
 /** One call outlasts a timer, if the test says nothing about `late`. Kits and swarm searches choose their own delays. */
 const slowCalls: Pass = {
   name: "slowCalls",
@@ -88,8 +97,9 @@ const slowCalls: Pass = {
   prelude: () => searchSlowCalls,
   failure: asQuestion((main) => ({
     title: "The search with slow calls",
-    condition: `a call can take up to ${latencyOf(main)} ms, so that a timer fires meanwhile. If so, add the option ` +
-      `{ faults: { late: 1, maxDelay: ${latencyOf(main)} } }, and otherwise { faults: { late: 0 } }`,
+    condition: `a call can take up to ${latencyOf(main)} ms, so that a timer fires meanwhile. If so, ${
+      answersOf(main)
+    }`,
     maxTotalSteps: shareOf(main, 1_000),
   })),
 }
@@ -145,6 +155,7 @@ export const withPasses = async (first: Findings, context: Omit<Main, keyof Find
   }
   findings = withSkipped(findings, main)
   for (const pass of PASSES.filter(({ applies }) => applies(main))) {
+    main.session.deadline.leave(MIN_TIME * main.session.settings.maxSeconds)
     findings = await withPass(findings, pass, main)
     if (hasFailed(findings)) break
   }

@@ -43,6 +43,11 @@ export class Deadline {
     this.#end += milliseconds
   }
 
+  /** Extends it, if less than this time remains. */
+  leave(seconds: number): void {
+    this.#end = Math.max(this.#end, realTime() + seconds * 1_000)
+  }
+
   /** Returns a function that gives back the time that has passed since this call. */
   lend(): () => void {
     const { remaining } = this

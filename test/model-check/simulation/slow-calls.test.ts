@@ -1,7 +1,8 @@
 import assert from "node:assert"
 import { setTimeout as sleep } from "node:timers/promises"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import { WITHOUT_STORE } from "../../../model-check/conformance/kit/remedies.ts"
+import { Deadline } from "../../../model-check/simulation/base/deadline.ts"
 import { currentExecution } from "../../../model-check/simulation/execution/execution.ts"
 import { type Scenario, simulate, type SimulationOptions } from "../../../model-check/simulation/index.ts"
 import { lenientOutcome } from "./outcomes.ts"
@@ -57,6 +58,29 @@ describe("a program that fails if a call outlasts a timer", () => {
       return () => assert.deepEqual(rows, ["first", "second"])
     }, { isolated: true })
     expect(report).toMatch(QUESTION)
+  })
+
+  it("is asked if the main search has used up maxSeconds", async () => {
+    using asked = vi.spyOn(Deadline.prototype, "hasPassed", "get")
+    let isSpent = false
+    const slow: Scenario = (world) => {
+      const [deadline] = asked.mock.contexts as Array<Deadline | undefined>
+      if (!isSpent) deadline?.extend(-deadline.remaining)
+      isSpent = deadline !== undefined
+      world.process("other", () => {})
+      return autosave(7)(world)
+    }
+    expect(await lenientOutcome(slow, { maxSeconds: 10_000 })).toMatch(QUESTION)
+    expect(isSpent).toBe(true)
+  })
+
+  it("is not told to shorten its pauses", async () => {
+    const { reason } = await simulate((world) => {
+      let isSaved = false
+      const server = world.remote("server", { put: async () => void (isSaved = true) })
+      world.process("editor", () => Promise.race([server.put(), sleep(5)]).then(() => assert(isSaved)))
+    }, { faults: { pause: 1 } })
+    expect(reason).toMatch(/a call can take.*If so, add late: 1 to your faults, and otherwise late: 0$/)
   })
 
   it("holds once it is repaired, with the executions of the main search", async () => {
