@@ -3,7 +3,7 @@
  *
  * The executions so far form a graph, in which two of them meet if they have taken the same steps in any order, and
  * have the same choices. A few hundred executions cover most of it, and its paths are the schedules. If one choice has
- * led to different states, only the one with the fewest paths counts, so their number errs on the low side.
+ * led to different states, only the one with the fewest paths counts, so their number tends to be too low.
  *
  * @module
  */
@@ -20,8 +20,11 @@ const DEVIATIONS = 2
 /** The CPU time over which the speed is measured, in milliseconds. */
 const PERIOD = 1_000
 
-/** The forecast must exceed `maxSeconds` by this factor, since the executions may still become faster. */
-const MARGIN = 1.25
+/**
+ * The forecast must exceed `maxSeconds` by this factor, since the executions may still become faster. Until a further
+ * level has passed, the graph may also lack the short paths, such as those on which a process finds a lock taken.
+ */
+const marginAt = (bound: number): number => bound > DEVIATIONS ? 1.25 : 3
 
 /** Real time counts up to this multiple of CPU time. A server needs that much; more may be a load that will pass. */
 const WAITING = 2
@@ -113,7 +116,7 @@ export class Forecast {
     this.#progress = progress
   }
 
-  /** A lower estimate of the schedules of the search. */
+  /** An estimate of the schedules of the search. */
   get schedules(): number {
     return this.#graph.schedules
   }
@@ -157,6 +160,6 @@ export class Forecast {
     this.#period = newPeriod()
     this.#isWarm = true
     this.#seconds = Math.min(this.#seconds, Math.min(real, WAITING * cpu) / executions / 1_000)
-    return mayGiveUp && this.schedules * this.#seconds > MARGIN * settings.maxSeconds
+    return mayGiveUp && this.schedules * this.#seconds > marginAt(bound) * settings.maxSeconds
   }
 }

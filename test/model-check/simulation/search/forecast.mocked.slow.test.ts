@@ -30,3 +30,24 @@ it("finishes a search that a passing load has slowed down", async () => {
 it("gives up under a lasting load", async () => {
   expect((await searching(() => true)).reason).toContain("add { isolated: true }")
 })
+
+it("finishes a search whose simplest schedules are its longest", async () => {
+  const result = await simulate((world) => {
+    let isHeld = false
+    const db = world.remote("db", {
+      tryLock: async () => !isHeld && (isHeld = true),
+      write: async () => {},
+      unlock: async () => void (isHeld = false),
+    })
+    for (const name of "ab") {
+      world.process(name, async () => {
+        if (await db.tryLock()) await db.write().then(() => db.write()).then(() => db.unlock())
+      })
+    }
+    return () => {
+      clocks.cpu += 110
+      clocks.real += 110
+    }
+  })
+  expect(result).toMatchObject({ verdict: "holds", executions: 492 })
+})
