@@ -32,10 +32,10 @@ it("the direct walks of the default fuzzer agree with the naive twin on random s
       const whole = randomSystem(description)
       const model = { ...whole, properties: Object.fromEntries(chosen.map((name) => [name, whole.properties[name]])) }
       fc.pre(isAdaptable(model))
-      const { profiles } = new AdaptiveFuzzer(model, new RenewingWalker(model))
+      const { systemFuzzer } = new AdaptiveFuzzer(model, new RenewingWalker(model))
       for (let seed = 0; seed < 5; seed++) {
-        const { isDirect, length, violation } = profiles.walk(seed, 12, () => true)
-        const { path } = profiles.direct
+        const { isDirect, length, violation } = systemFuzzer.walk(seed, 12, () => true)
+        const { path } = systemFuzzer.direct
         expect(path).toHaveLength(length)
         const trace = naiveTrace(model, path.map(({ name, parameters }) => ({ action: name, parameters })))
         expect(naiveTwin(along(model, trace)).verdict).toBe(violation === undefined ? "holds" : "violated")
