@@ -36,8 +36,8 @@ const asking = ({ passed, result, session }: Main, { result: reduced }: Findings
   const reason = "the code holds if its processes share no variables. If so, add { isolated: true }"
   const report = [
     `incomplete: ${reason}, which needs ${counted(reduced.executions, "execution")}.`,
-    `Otherwise make the scenario smaller, since its search cannot finish in ${session.settings.maxSeconds} s ` +
-    "(maxSeconds). To run it anyway, add { isolated: false }.",
+    `Otherwise make the scenario smaller, since its search cannot finish in ${session.settings.maxSeconds} s. ` +
+    "To run it anyway, add { isolated: false } and raise maxSeconds.",
     `All schedules with at most ${counted(bound, "deviation")} have passed (${counted(executions, "execution")}).`,
     ...warningLines(warnings),
   ].join("\n")

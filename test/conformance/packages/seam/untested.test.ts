@@ -11,7 +11,7 @@ import { lenientOutcome } from "../../../model-check/simulation/outcomes.ts"
 import { LIMITS } from "../../postgres/database.ts"
 import { useServers } from "./servers.ts"
 
-const { newPool, real } = useServers("create table claim (owner text)")
+const { newPool, newRedis, real } = useServers("create table claim (owner text)")
 
 describe("a connection to a declared server", () => {
   const leaving = (...statements: Array<string>): Scenario => (world) => {
@@ -76,4 +76,22 @@ it("does not pass a race of the second search whose rows make each later executi
     }
   }
   expect(await lenientOutcome(claiming, { ...LIMITS, isolated: true })).toMatch(/two claims/)
+})
+
+it("shows isolated in a pass that has needed many executions on a server", async () => {
+  const counting: Scenario = (world) => {
+    world.server(real.redisUrl)
+    for (const name of "ab") {
+      world.process(name, async () => {
+        const redis = newRedis()
+        for (let call = 0; call < 2; call++) await redis.get(name)
+        await new Promise(setImmediate)
+      })
+    }
+  }
+  const advice = "{ isolated: true } needs far fewer executions"
+  const whole = await simulate(counting, { maxSeconds: 600 })
+  expect(whole).toMatchObject({ verdict: "holds", report: expect.stringContaining(advice) })
+  const reduced = await simulate(counting, { isolated: true })
+  expect(reduced).toMatchObject({ verdict: "holds", report: expect.not.stringContaining(advice) })
 })
