@@ -101,9 +101,3 @@ export const STOPPED_AT_GOALS: Remark = {
 /** Whether a search has ended its paths at the goals, and no other has taken all the later steps. */
 export const lacksLaterSteps = ({ typedRemarks }: Pick<Report, "typedRemarks">): boolean =>
   typedRemarks?.includes(STOPPED_AT_GOALS) === true
-
-/** The texts of a report's remarks of one kind. */
-export const remarksOfKind = (
-  { typedRemarks = [] }: Pick<Report, "typedRemarks">,
-  kind: Remark["kind"],
-): ReadonlyArray<string> => typedRemarks.filter((remark) => remark.kind === kind).map(({ text }) => text)

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { remarksOfKind } from "../../engine/remarks.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { coverageOf } from "./coverage-gaps.ts"
 import { isAsExpected } from "./judgement.ts"
+import { remarksOfKind } from "./remarks-of-kind.ts"
 import type { RenderedOutcome } from "./rendered.ts"
 
 type Outcomes = ReadonlyArray<RenderedOutcome<unknown, unknown>>
