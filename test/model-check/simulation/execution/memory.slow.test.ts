@@ -20,7 +20,7 @@ it.each([
         state.responses++
       })
     }
-  }, { search: "random", seed: 1, maxExecutions: 40 })
+  }, { search: "random", seed: 1, maxExecutions: 40, faults: { late: 0 } })
   // A request is collected first, then a finalizer releases its signal, and only then can the rest be collected.
   for (let round = 0; round < 4; round++) {
     await nextTurn()
