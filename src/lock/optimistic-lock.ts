@@ -56,7 +56,6 @@
  * @module
  */
 import { Schema } from "effect"
-import { validateLimits } from "../model/validation/whole-number.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine } from "../system/process/shipped-machine.ts"
 
@@ -180,7 +179,6 @@ export type OptimisticPhase = typeof OptimisticPhase.Type
  * ```
  */
 export const optimisticClient = (store: string, update: number, maxAttempts: number) => {
-  validateLimits({ maxAttempts })
   const { next, process, send } = machine({
     volatile: {
       /** The progress or the outcome of its update. */
