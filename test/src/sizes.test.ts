@@ -59,7 +59,7 @@ describe.each<[string, (size: number) => unknown]>([
 })
 
 it("subsets without a size says how to get all subsets", () => {
-  // @ts-expect-error
+  // @ts-expect-error: the size is missing
   expect(() => subsets(["a"])).toThrow("range(0, members.length).flatMap((size) => subsets(members, size))")
 })
 

@@ -47,7 +47,7 @@ const argumentsOf = (key: string, job: object): Array<unknown> =>
     () => [takePath(), flagsOf(call?.flag || (key === "ReadFileJob" ? "r" : "w"))],
   )
 
-/** The names of the jobs. Node 26.0 has none. */
+/** The names of the jobs. */
 export const fileJobs = (): Array<string> => Object.keys(bindingOf("fs")).filter((key) => key.endsWith("Job"))
 
 /** Notes the arguments of jobs, which a job does not reveal. */

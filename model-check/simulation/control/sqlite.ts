@@ -23,7 +23,7 @@ const guardConnections = (interception: Interception, prototype: object): void =
   }
 }
 
-/** Guards `node:sqlite`. Node 26.0 has only the older name of its class. */
+/** Guards `node:sqlite`. */
 export const guardSqlite = (interception: Interception): void =>
   guardConnections(interception, sqlite.DatabaseSync.prototype)
 

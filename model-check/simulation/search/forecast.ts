@@ -32,7 +32,7 @@ const WAITING = 2
 /** The part of `maxSeconds` that must be left for the reduction. */
 const RESERVE = 1 / 4
 
-/** Recording slows a fast execution down by a fifth. So after the `first` executions, it takes `oneIn` so many. */
+/** Recording slows a fast execution down by a fifth. So after the `first` executions, only a sample is recorded. */
 const RECORDED = { first: 256, oneIn: 8 }
 
 /** A larger graph would slow the search down. */
