@@ -147,9 +147,24 @@ describe("opossum 4.2.0 stays half-open if a probe fails with a filtered error",
   })
 })
 
-it("finds that opossum 10 takes an old call for a probe, as the case study shows without the kit", async () => {
-  const subject = { ...opossum(Opossum, { timeout: false }), abandonsCalls: false, ignoresOldCalls: true }
-  expect((await checkBreaker(subject)).report).toMatch(
-    /limitsProbes is violated[^]*must ignore the success of request 1/,
-  )
+describe("opossum 10 takes an old call for a probe", () => {
+  it("in the kit", async () => {
+    const subject = { ...opossum(Opossum, { timeout: false }), abandonsCalls: false, ignoresOldCalls: true }
+    expect((await checkBreaker(subject)).report).toMatch(
+      /limitsProbes is violated[^]*must ignore the success of request 1/,
+    )
+  })
+
+  it("without the kit", async () => {
+    const { breaker, fail } = realBreaker(Opossum, { resetTimeout: 10 })
+    const halfOpen = once(breaker, "halfOpen")
+    const old = Promise.withResolvers<void>()
+    const call = breaker.fire(() => old.promise)
+    await fail()
+    await halfOpen
+    expect(breaker.closed).toBe(false)
+    old.resolve()
+    await call
+    expect(breaker.closed).toBe(true)
+  })
 })

@@ -13,7 +13,7 @@ it("docs/case-studies.md names the versions that are tested", () => {
     page.matchAll(/npmjs\.com\/package\/(\S+)\/v\/([\w.-]+)\)/g),
     ([, name, version]) => [name, version],
   )
-  expect(named).toHaveLength(13)
+  expect(named).toHaveLength(7)
   for (const [name, version] of named) {
     expect(tested).toContain(`${name}@${version}`)
     expect(page).toContain(` ${version}](https://www.npmjs.com/package/${name}/v/${version})`)

@@ -47,7 +47,7 @@ it("the first example fails if its release does not compare the owner", async ()
 })
 
 it("the simulated rate limiter fails as the guide shows, until it is fixed", async () => {
-  const guide = readFileSync(join(DOCS, "simulation.md"), "utf8")
+  const guide = readFileSync(join(DOCS, "simulating-databases.md"), "utf8")
   const [code, shown, fix] = ["js limiter.mjs", "text", "diff limiter.mjs"]
     .map((info) => guide.split(`\`\`\`${info}\n`)[1].split("\n```")[0])
   const output = await outputOf(code)

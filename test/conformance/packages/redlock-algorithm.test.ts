@@ -1,8 +1,7 @@
 /**
  * Tests the packages that claim to implement Redlock, in the scenarios of its description:
  * https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/#the-redlock-algorithm. Proxies that hold
- * messages and suspended servers force each scenario, so no run depends on timing. `docs/case-studies.md` explains the
- * consequences for users.
+ * messages and suspended servers force each scenario, so no run depends on timing.
  *
  * @module
  */
