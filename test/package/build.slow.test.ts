@@ -55,3 +55,18 @@ it.each(["ci", "run --without-types"])("emits no declarations for %s, until a bu
   expect([compiles("install"), hasTypes()]).toEqual([true, true])
   expect([compiles(...words), hasTypes()], "a current build keeps its declarations").toEqual([false, true])
 })
+
+it("imports Effect's modules by their own paths", () => {
+  const { compiles, cwd } = project()
+  const source = `import { Array as Arrays, pipe, Schema, type Stream } from "effect"
+    export const used = [Arrays.isArray, pipe, Schema.String]
+    export const template = \`\nimport { Schema } from "effect"\n\``
+  writeFileSync(join(cwd, "src/lock.ts"), source)
+  compiles("ci")
+  expect(readFileSync(join(cwd, "dist/src/lock.js"), "utf8").match(/import .*?from ".*?"/g)).toEqual([
+    `import * as Arrays from "effect/Array"`,
+    `import { pipe } from "effect/Function"`,
+    `import * as Schema from "effect/Schema"`,
+    `import { Schema } from "effect"`,
+  ])
+})
