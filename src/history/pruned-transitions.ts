@@ -5,10 +5,9 @@
  * @module
  */
 import { UnencodableValue } from "../model/errors.ts"
-import { partitionPoint } from "../model/values/lookup.ts"
+import { readPrefixes } from "./read-prefixes.ts"
 import { type Access, RegisterTransitions } from "./register-transitions.ts"
 import { hasFields, type Registers, registersOf } from "./registers.ts"
-import type { SequentialObject } from "./sequential-object.ts"
 import { Transitions } from "./transitions.ts"
 
 /** Whether a result has the form that the specification returns. Any other is wrong in every state. */
@@ -28,33 +27,6 @@ const areOfOneRegister = (registers: Registers, entries: ReadonlyArray<Access>):
     )
 }
 
-/**
- * Merges the strings that are no prefix of any that was read. No read matches such a string, and an append leads to another
- * one. Other operations do not depend on the state, so all these strings allow the same orders. Without this, every order
- * of some appends would be a state of its own, even if a write follows before anyone reads.
- */
-const withUnseenAppends = (
-  object: SequentialObject<unknown, any, any>,
-  { append, read }: Registers,
-  entries: ReadonlyArray<Access>,
-): typeof object => {
-  const seen = entries.map(({ answer }) => answer?.result.value).filter((value) => typeof value === "string").toSorted()
-  // The strings that start with a prefix directly follow it in lexicographic order.
-  // On long strings, comparing a slice is several times faster than `startsWith`.
-  const isPrefix = (text: string): boolean =>
-    seen.at(partitionPoint(seen.length, (at) => seen[at] < text))?.slice(0, text.length) === text
-  /** The first of the merged states stands for all. */
-  let unseen: unknown
-  return {
-    ...object,
-    apply: (state, operation) => {
-      const [next, result] = object.apply(state, operation)
-      const isUnseen = operation._tag === append && !isPrefix(object.apply(next, { ...operation, _tag: read })[1].value)
-      return [isUnseen ? unseen ??= next : next, result]
-    },
-  }
-}
-
 /** A smaller table for a search of these entries, or else the given one. */
 export const prunedTransitions = (
   transitions: Transitions,
@@ -64,7 +36,7 @@ export const prunedTransitions = (
   const registers = registersOf(object)
   if (registers === undefined || !("apply" in object) || !areOfOneRegister(registers, entries)) return transitions
   if (entries.some(({ operation }) => operation._tag === registers.append)) {
-    return new Transitions(withUnseenAppends(object, registers, entries))
+    return new Transitions(readPrefixes(registers, entries))
   }
   try {
     return new RegisterTransitions(registers, entries)

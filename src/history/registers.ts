@@ -25,6 +25,9 @@ export interface Registers {
   readonly initial: (operation: any) => unknown
 }
 
+/** Converts the value of a register to the string that an append extends. */
+export const textOf = (value: unknown): string => `${value ?? ""}`
+
 /** By identity, since a copy of an object may behave differently. */
 const described = new WeakMap<object, Registers>()
 

@@ -3,8 +3,10 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { HashSet, Schema } from "effect"
 import { encode } from "../../model/values/encoding.ts"
+import { withCompactForm } from "../compact-form.ts"
+import { Fingerprinted, withMember, withText } from "../fingerprinted.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { growOnlySets } from "../set-linearizability.ts"
 import { withResultTags } from "./result-tags.ts"
@@ -39,9 +41,51 @@ export const GrowOnlySetResult = Schema.TaggedUnion({
  */
 export type GrowOnlySetResult = typeof GrowOnlySetResult.Type
 
-/** The sorted, distinct encodings of the values. */
-const encodings = (values: ReadonlyArray<unknown>): ReadonlyArray<string> =>
-  [...new Set(values.map((value) => encode(value)))].toSorted()
+/** A representation of the states of a set, whose members are encodings. */
+interface SetStates<S> {
+  readonly empty: S
+  readonly sizeOf: (set: S) => number
+  readonly added: (set: S, member: string) => S
+  readonly membersOf: (set: S) => Iterable<string>
+}
+
+const growOnlySetOver = <S>(
+  { added, empty, membersOf, sizeOf }: SetStates<S>,
+): NondeterministicObject<S, GrowOnlySetOperation, GrowOnlySetResult> => {
+  const object = withResultTags<S, GrowOnlySetOperation, GrowOnlySetResult>({
+    operations: GrowOnlySetOperation.cases,
+    results: GrowOnlySetResult.cases,
+  }, {
+    initial: empty,
+    isQuery: ({ _tag }) => _tag === "Read",
+    step: (state, operation, answer) => {
+      if (operation._tag === "Add") return [added(state, encode(operation.value))]
+      if (answer?.result._tag !== "ReadOk") return [state]
+      const read = new Set(answer.result.values.map((value) => encode(value)))
+      return read.size === sizeOf(state) && Iterator.from(membersOf(state)).every((one) => read.has(one)) ? [state] : []
+    },
+  })
+  growOnlySets.add(object)
+  return object
+}
+
+type Members = Fingerprinted<HashSet.HashSet<string>> | null
+
+const membersIn = (set: Members): HashSet.HashSet<string> =>
+  set === null ? HashSet.empty() : Fingerprinted.contentsOf(set)
+
+/** A set in which an add does not copy the members. */
+const compactSet = (): NondeterministicObject<Members, GrowOnlySetOperation, GrowOnlySetResult> =>
+  growOnlySetOver<Members>({
+    empty: null,
+    sizeOf: (set) => HashSet.size(membersIn(set)),
+    membersOf: membersIn,
+    added: (set, member) =>
+      HashSet.has(membersIn(set), member) ? set : new Fingerprinted(
+        withMember(set?.fingerprint ?? 1n, withText(0n, member)),
+        HashSet.add(membersIn(set), member),
+      ),
+  })
 
 /**
  * The specification of a grow-only set (G-Set) that starts empty, as in Jepsen's set tests. Its state is the sorted
@@ -63,22 +107,13 @@ export const growOnlySet = (): NondeterministicObject<
   ReadonlyArray<string>,
   GrowOnlySetOperation,
   GrowOnlySetResult
-> => {
-  const object: ReturnType<typeof growOnlySet> = withResultTags({
-    operations: GrowOnlySetOperation.cases,
-    results: GrowOnlySetResult.cases,
-  }, {
-    initial: [],
-    isQuery: ({ _tag }) => _tag === "Read",
-    step: (state, operation, answer) => {
-      if (operation._tag === "Add") {
-        const value = encode(operation.value)
-        return [state.includes(value) ? state : [...state, value].toSorted()]
-      }
-      const isSeen = answer?.result._tag !== "ReadOk" || encode(encodings(answer.result.values)) === encode(state)
-      return isSeen ? [state] : []
-    },
-  })
-  growOnlySets.add(object)
-  return object
-}
+> =>
+  withCompactForm(
+    compactSet,
+    growOnlySetOver<ReadonlyArray<string>>({
+      empty: [],
+      sizeOf: ({ length }) => length,
+      membersOf: (set) => set,
+      added: (set, member) => set.includes(member) ? set : [...set, member].toSorted(),
+    }),
+  )

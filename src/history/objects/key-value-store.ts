@@ -4,9 +4,11 @@
  * @module
  */
 import { Schema } from "effect"
+import { withCompactForm } from "../compact-form.ts"
+import { Fingerprinted, withText } from "../fingerprinted.ts"
 import { keyed } from "../keyed.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
-import { withRegisters } from "../registers.ts"
+import { textOf, withRegisters } from "../registers.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 
 /**
@@ -47,15 +49,64 @@ export const KeyValueResult = Schema.TaggedUnion({
  */
 export type KeyValueResult = typeof KeyValueResult.Type
 
-/** Converts a stored value to the string that `Append` extends. */
-const textOf = (value: unknown): string => `${value ?? ""}`
-
 /**
  * The contents of a {@link keyValueStore}.
  *
  * @category Data types
  */
 export type KeyValueState = { readonly [key: string]: unknown }
+
+const valueOf = (stored: unknown): unknown => Fingerprinted.is(stored) ? Fingerprinted.contentsOf(stored) : stored
+
+/** JavaScript engines concatenate strings without copying them, as long as nothing compares the result. */
+const appendedCompactly = (stored: unknown, suffix: string): Fingerprinted<string> => {
+  const text = textOf(valueOf(stored))
+  const fingerprint = Fingerprinted.is(stored) ? stored.fingerprint : withText(0n, text)
+  return new Fingerprinted(withText(fingerprint, "" + suffix), text + suffix)
+}
+
+/** @param appended - the stored form of a value after an append. */
+const storeOver = (
+  initial: KeyValueState,
+  absent: unknown,
+  appended: (stored: unknown, suffix: string) => unknown,
+): SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> => {
+  const storedIn = (state: KeyValueState, key: string): unknown => Object.hasOwn(state, key) ? state[key] : absent
+  const valueIn = (state: KeyValueState, key: string): unknown => valueOf(storedIn(state, key))
+  const object: SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> = {
+    initial,
+    part: ({ key }) => key,
+    isQuery: ({ _tag }) => _tag === "Get",
+    overwrites: ({ _tag }) => _tag === "Put" || _tag === "Delete",
+    isTooLate: (state, { key }, result) =>
+      result?._tag === "GetOk" &&
+      !textOf(result.value).startsWith(textOf(valueIn(state, key))),
+    apply: keyed<KeyValueState, KeyValueOperation, KeyValueResult>(({ key }) => String(key), (state, operation) => {
+      const { key } = operation
+      switch (operation._tag) {
+        case "Get":
+          return [state, { _tag: "GetOk", value: valueIn(state, key) }]
+        case "Put":
+          return [{ ...state, [key]: operation.value }, { _tag: "PutOk" }]
+        case "Append":
+          return [{ ...state, [key]: appended(storedIn(state, key), operation.value) }, { _tag: "AppendOk" }]
+        case "Delete": {
+          const { [key]: _, ...others } = state
+          return [others, { _tag: "DeleteOk" }]
+        }
+      }
+    }),
+  }
+  withOperationSchemas({ operations: KeyValueOperation.cases, results: KeyValueResult.cases }, object)
+  return withRegisters({
+    keys: ["key"],
+    read: "Get",
+    write: "Put",
+    append: "Append",
+    clear: { tag: "Delete", value: absent },
+    initial: ({ key }: KeyValueOperation) => valueIn(initial, key),
+  }, object)
+}
 
 /**
  * The specification of a key-value store with get, put, append and delete. Each operation touches one key, so each
@@ -78,40 +129,8 @@ export type KeyValueState = { readonly [key: string]: unknown }
 export const keyValueStore = (
   initial: KeyValueState = {},
   absent: unknown = null,
-): SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> => {
-  const valueIn = (state: KeyValueState, key: string): unknown => Object.hasOwn(state, key) ? state[key] : absent
-  const object: SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> = {
-    initial,
-    part: ({ key }) => key,
-    isQuery: ({ _tag }) => _tag === "Get",
-    overwrites: ({ _tag }) => _tag === "Put" || _tag === "Delete",
-    isTooLate: (state, { key }, result) =>
-      result?._tag === "GetOk" &&
-      !textOf(result.value).startsWith(textOf(valueIn(state, key))),
-    apply: keyed<KeyValueState, KeyValueOperation, KeyValueResult>(({ key }) => String(key), (state, operation) => {
-      const { key } = operation
-      const value = valueIn(state, key)
-      switch (operation._tag) {
-        case "Get":
-          return [state, { _tag: "GetOk", value }]
-        case "Put":
-          return [{ ...state, [key]: operation.value }, { _tag: "PutOk" }]
-        case "Append":
-          return [{ ...state, [key]: textOf(value) + operation.value }, { _tag: "AppendOk" }]
-        case "Delete": {
-          const { [key]: _, ...others } = state
-          return [others, { _tag: "DeleteOk" }]
-        }
-      }
-    }),
-  }
-  withOperationSchemas({ operations: KeyValueOperation.cases, results: KeyValueResult.cases }, object)
-  return withRegisters({
-    keys: ["key"],
-    read: "Get",
-    write: "Put",
-    append: "Append",
-    clear: { tag: "Delete", value: absent },
-    initial: ({ key }: KeyValueOperation) => valueIn(initial, key),
-  }, object)
-}
+): SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> =>
+  withCompactForm(
+    () => storeOver(initial, absent, appendedCompactly),
+    storeOver(initial, absent, (stored, suffix) => textOf(stored) + suffix),
+  )

@@ -4,12 +4,11 @@
  * @module
  */
 import { Schema } from "effect"
-import { ChildTable } from "../../model/values/child-table.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { withCompactForm } from "../compact-form.ts"
+import { Elements, Fingerprinted, withLast } from "../fingerprinted.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { ValueInterner } from "../value-interner.ts"
 
 /**
  * The operations of an {@link appendLog}.
@@ -49,7 +48,7 @@ export type LogResult = typeof LogResult.Type
 interface LogStates<S> {
   readonly empty: S
   readonly lengthOf: (log: S) => number
-  readonly appended: (log: S, value: unknown) => S
+  readonly appended: (log: S, append: { readonly value: unknown }) => S
   /** As `Array.prototype.slice`. */
   readonly entries: (log: S, from: number) => ReadonlyArray<unknown>
 }
@@ -70,30 +69,36 @@ const logOver = <S>(
             entries(log, operation.from).some((value, index) => encode(value) !== encode(result.values[index])),
       apply: (log, operation) =>
         operation._tag === "Append"
-          ? [appended(log, operation.value), { _tag: "AppendOk", offset: lengthOf(log) }]
+          ? [appended(log, operation), { _tag: "AppendOk", offset: lengthOf(log) }]
           : [log, { _tag: "ReadOk", values: entries(log, operation.from) }],
     },
   )
 
-/** A log whose state is the number of a node in a trie of the entries, so that an append copies nothing. */
-const logInTrie = (): SequentialObject<number, LogOperation, LogResult> => {
-  const nodes = [{ length: 0, parent: 0, value: undefined as unknown }]
-  const values = new ValueInterner()
-  const children = new ChildTable(values.store)
-  return logOver({
-    empty: 0,
-    lengthOf: (log) => nodes[log].length,
-    appended: (parent, value) => {
-      const id = values.of(value)
-      const known = children.get(parent + 1, id)
-      if (known > 0) return known
-      children.set(parent + 1, id, nodes.length)
-      return nodes.push({ length: nodes[parent].length + 1, parent, value }) - 1
-    },
+/** The last entry of a log, which links to the others. */
+interface LastEntry {
+  readonly value: unknown
+  readonly length: number
+  readonly previous: LastEntry | undefined
+}
+
+/** A log in which an append copies nothing. */
+const compactLog = (): SequentialObject<Fingerprinted<LastEntry> | null, LogOperation, LogResult> => {
+  const elements = new Elements()
+  const lastOf = (log: Fingerprinted<LastEntry> | null): LastEntry | undefined =>
+    log === null ? undefined : Fingerprinted.contentsOf(log)
+  const lengthOf = (log: Fingerprinted<LastEntry> | null): number => lastOf(log)?.length ?? 0
+  return logOver<Fingerprinted<LastEntry> | null>({
+    empty: null,
+    lengthOf,
+    appended: (log, append) =>
+      new Fingerprinted(
+        withLast(log?.fingerprint ?? 0n, elements.of(append)),
+        { value: append.value, length: lengthOf(log) + 1, previous: lastOf(log) },
+      ),
     entries: (log, from) => {
-      const start = Math.trunc(from < 0 ? nodes[log].length + from : from) || 0
+      const start = Math.trunc(from < 0 ? lengthOf(log) + from : from) || 0
       const entries: Array<unknown> = []
-      for (let at = log; at > 0 && nodes[at].length > start; at = nodes[at].parent) entries.push(nodes[at].value)
+      for (let at = lastOf(log); at !== undefined && at.length > start; at = at.previous) entries.push(at.value)
       return entries.toReversed()
     },
   })
@@ -115,11 +120,11 @@ const logInTrie = (): SequentialObject<number, LogOperation, LogResult> => {
  */
 export const appendLog = (): SequentialObject<ReadonlyArray<unknown>, LogOperation, LogResult> =>
   withCompactForm(
-    logInTrie,
+    compactLog,
     logOver<ReadonlyArray<unknown>>({
       empty: [],
       lengthOf: ({ length }) => length,
-      appended: (log, value) => [...log, value],
+      appended: (log, { value }) => [...log, value],
       entries: (log, from) => log.slice(from),
     }),
   )
