@@ -9,6 +9,9 @@ import type { SequentialObject } from "../../src/index.ts"
 
 let seed = 1
 
+/** Starts the pseudo-random numbers again. */
+export const restartRandom = (): void => void (seed = 1)
+
 /** A pseudo-random integer below a limit. */
 export const below = (limit: number): number => {
   seed = (Math.imul(seed, 1_103_515_245) + 12_345) >>> 0
@@ -69,7 +72,7 @@ export function* concurrentEvents(
   interlude?: Interlude,
   timeouts = 0,
 ): Generator<HistoryEvent> {
-  seed = 1
+  restartRandom()
   const open = new Map<string, { readonly operation: any; answer?: { readonly result: any } }>()
   const seen = new Map<string, unknown>()
   /** Each partition has its own state, so that a write does not copy all keys. */

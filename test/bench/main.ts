@@ -14,6 +14,7 @@ const BENCHMARKS = [
   "conformance",
   "dead-messages",
   "fuzzer",
+  "growth",
   "hit-rate",
   "kernel",
   "liveness",
