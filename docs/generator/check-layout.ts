@@ -1,6 +1,7 @@
 /**
- * Tests the built site in a browser. No guide or specification page scrolls sideways on a phone, no specification page
- * is too long, no example of the API reference is cut off, and one page of each kind passes axe's accessibility rules.
+ * Tests the built site in a browser. On a phone, no guide or specification page scrolls sideways, and neither do its
+ * tables, pictures and rules. No specification page is too long, no outline or example of the API reference is cut off,
+ * and one page of each kind passes axe's accessibility rules.
  * A page takes half a second, so without `TOUCHSTONE_ALL=true` only the largest guides and specifications are measured.
  *
  * @module
@@ -19,7 +20,7 @@ process.chdir(fileURLToPath(new URL("../site", import.meta.url)))
  * argument, which has a limit in words.
  */
 const MAX_HEIGHT = 8_000
-const [LARGE, PHONE] = [1_440, 320]
+const [LARGE, LAPTOP, PHONE] = [1_440, 1_152, 320]
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 
@@ -47,6 +48,14 @@ const largest = (folder: string): ReadonlyArray<string> =>
 
 const problems: Array<string> = []
 await inBrowser(async ({ open, resize, showAs, until, value }) => {
+  /** Reports the elements whose content is wider than they are. */
+  const checkFits = async (page: string, selector: string): Promise<void> => {
+    const cut: ReadonlyArray<string> = await value(
+      `[...document.querySelectorAll("${selector}")].filter((part) => part.scrollWidth > part.clientWidth + 1)
+        .map((part) => part.ariaLabel ?? part.textContent.slice(0, 40))`,
+    )
+    if (cut.length > 0) problems.push(`${page} cuts off, at ${await value("innerWidth")} pixels: ${cut.join("; ")}`)
+  }
   for (const page of new Set([...KINDS, ...largest("guides"), ...largest("specifications")])) {
     await resize(LARGE, 900)
     await open(pathToFileURL(resolve(page)).href)
@@ -58,12 +67,7 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
     if (/^specifications\/(?!index|.*-source)/.test(page) && height > MAX_HEIGHT) {
       problems.push(`${page} is ${height} pixels high; the limit is ${MAX_HEIGHT}`)
     }
-    if (page.startsWith("api/")) {
-      const cut = await value(
-        `[...document.querySelectorAll("pre")].filter((pre) => pre.scrollWidth > pre.clientWidth).length`,
-      )
-      if (cut > 0) problems.push(`${page} has ${cut} blocks of code that are cut off`)
-    }
+    if (page.startsWith("api/")) await checkFits(page, "pre")
     if (KINDS.includes(page)) {
       await value(`${axe}; 0`)
       for (const scheme of DARK_TOO.has(page) ? ["dark", "light"] as const : ["light"] as const) {
@@ -74,7 +78,15 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
         for (const { help, nodes } of violations) problems.push(`${page}, ${scheme}: ${help}: ${nodes[0].html}`)
       }
     }
+    if (page.startsWith("specifications/")) {
+      await resize(LAPTOP, 800)
+      await checkFits(page, ".bar, .picture")
+    }
     await resize(PHONE, 600)
+    if (page !== "explore.html") {
+      await value(`document.querySelectorAll("main details").forEach((part) => part.open = true)`)
+      await checkFits(page, ".wide:not(.references *), .algorithm pre")
+    }
     const width = await value("document.documentElement.scrollWidth")
     if (width > PHONE) problems.push(`${page} is ${width} pixels wide on a phone of ${PHONE}`)
   }

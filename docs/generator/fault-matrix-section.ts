@@ -77,8 +77,9 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
     const letters = broken.map((assumption) => `<a href="#${idOf(assumption)}">${letterOf(assumption)}</a>`).join("")
     return `${outcomeMarkup(outcome)}<i role="img" aria-label="${search}">${MARKS[search].mark}</i>${letters}`
   }
+  const alone = ["Fault", ...networks.map(code)]
   const table = tableMarkup(
-    ["Fault", ...networks.map((network) => `<code>${network}</code>`), ...faults.map((_, other) => `+${other + 1}`)],
+    [...alone, ...faults.map((_, other) => `+${other + 1}`)],
     [
       ["none", ...networks.map((network) => cell([], network)), ...faults.map(() => "")],
       ...faults.map((fault, row) => [
@@ -88,6 +89,7 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
       ]),
     ],
     `Fault matrix ${index + 1}`,
+    [...alone, ...faults.map((fault, other) => `+${other + 1} ${fault}`)],
   )
   const occurring = Object.entries(OUTCOMES)
     .map(([name, meaning]) => ({ name, meaning, count: all.filter(({ outcome }) => outcome === name).length }))

@@ -98,7 +98,7 @@ export const pictureMarkup = (picture: Picture | undefined): string => {
       escaped(says)
     }</th></tr>`
   )
-  return `<div class="wide picture" role="group" aria-label="State" tabindex="0"><table>
+  return `<div class="wide picture" role="group" aria-label="State" tabindex="0"><table style="--columns:${head.length}">
 <caption>${escaped(caption)}</caption>
 <thead><tr>${[...head, "step"].map((title) => `<th scope="col">${escaped(title)}</th>`).join("")}</tr></thead>
 <tbody>${body.join("\n")}</tbody></table></div>`

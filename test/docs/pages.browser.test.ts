@@ -217,3 +217,28 @@ it("shows whole names of lanes on a phone, and whole state tables on a laptop", 
     expect(hidden).toEqual([0, 0])
   })
 })
+
+it("Back returns to the scenario and the step that the reader had opened", { timeout: 120_000 }, async () => {
+  await inBrowser(async ({ open, resize, until, value }) => {
+    await resize(1_280, 800)
+    // A stray percent sign must not stop the page's script.
+    await open(`${address("specifications/commit-two-phase-commit.html")}#100%`)
+    const place = `({
+      open: [...document.querySelectorAll(".story")].map((story) => story.open),
+      step: document.querySelector("#one-aborts-one-commits .now").textContent,
+    })`
+    await value(`new Promise((resolve) => {
+      const story = document.querySelector("#one-aborts-one-commits")
+      story.ontoggle = () => resolve(story.querySelector(".steps button").click())
+      for (const { firstChild } of document.querySelectorAll(".story")) firstChild.click()
+    })`)
+    const left = await value(place)
+    // With this listener, the browser does not keep the page in its cache.
+    await value(`onunload = () => {}; globalThis.isOld = true; document.querySelector(".site nav a").click()`)
+    await until(`location.pathname.endsWith("/index.html") && document.readyState === "complete"`)
+    await value("history.back()")
+    await until(`location.hash === "#100%" && document.readyState === "complete"`)
+    expect(await value("globalThis.isOld")).toBeUndefined()
+    expect(await value(place)).toEqual(left)
+  })
+})

@@ -1,6 +1,6 @@
 /**
- * The script of every page: the search, the menu of narrow screens, links into collapsed sections, copy buttons, and
- * Mermaid diagrams.
+ * The script of every page: the search, the menu of narrow screens, links into collapsed sections, the reader's place
+ * after Back, copy buttons, and Mermaid diagrams.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { searcher, type SearchResult } from "./search.ts"
 
 // The project is type-checked without the DOM's types.
 const scope = globalThis as any
-const { addEventListener, document, location, matchMedia } = scope
+const { addEventListener, document, history, location, matchMedia } = scope
 
 const root: string = document.querySelector(".site").dataset.root
 
@@ -99,8 +99,17 @@ if (current && current.offsetTop > sidebar.clientHeight - 100) {
   sidebar.scrollTop = current.offsetTop - sidebar.clientHeight / 2
 }
 
+const linkedElement = () => {
+  try {
+    return document.getElementById(decodeURIComponent(location.hash.slice(1)))
+  } catch {
+    // The address has a stray percent sign.
+    return null
+  }
+}
+
 const openLinked = (): void => {
-  const target = document.getElementById(decodeURIComponent(location.hash.slice(1)))
+  const target = linkedElement()
   if (!target?.closest("details")) return
   for (let section = target.closest("details"); section; section = section.parentElement.closest("details")) {
     section.open = true
@@ -108,7 +117,31 @@ const openLinked = (): void => {
   target.scrollIntoView()
 }
 addEventListener("hashchange", openLinked)
-openLinked()
+
+/** The indices of the open sections, and of the current step of each trace. */
+interface Place {
+  readonly open: ReadonlyArray<number>
+  readonly steps: ReadonlyArray<number>
+}
+
+// After Back, a browser may load the page anew. It restores the scroll position, which needs the same sections open.
+// The explorer, which has no sidebar, manages its own history.
+if (sidebar !== null) {
+  const [sections, steps] = ["main details", ".player .trace li"].map((all) => [...document.querySelectorAll(all)])
+  const indicesOf = (elements: ReadonlyArray<any>, selector: string): ReadonlyArray<number> =>
+    elements.flatMap((element, at) => element.matches(selector) ? at : [])
+  const place: Place | null = history.state
+  if (place === null) openLinked()
+  else {
+    sections.forEach((section, at) => section.open = place.open.includes(at))
+    for (const at of place.steps) steps[at]?.click()
+  }
+  const remember = (): void =>
+    history.replaceState({ open: indicesOf(sections, "[open]"), steps: indicesOf(steps, ".now") } satisfies Place, "")
+  // A toggle does not bubble, and a click must reach its trace first.
+  addEventListener("toggle", remember, { capture: true })
+  for (const type of ["click", "hashchange"]) addEventListener(type, remember)
+}
 
 for (const block of document.querySelectorAll("pre:not(.mermaid):has(> code)")) {
   // A transcript's commands are bold. Only they are copied, without their prompts.
