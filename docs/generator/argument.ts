@@ -9,6 +9,7 @@ import { isDuty } from "../../src/model/properties/duty.ts"
 import { BUG, citationsOf, type CitedBug, type CitedProperty, PROPERTY } from "./citations.ts"
 import { blocks, headed, labelled, list, literalWithCode, unwrapped } from "./markdown.ts"
 import { counted, proseMarkup, type Section, section } from "./markup.ts"
+import { coverageOf } from "./proof-coverage.ts"
 import { explanation, sentence } from "./property-section.ts"
 import { scenarioWords } from "./result-section.ts"
 import { linked, type Links, type Subject } from "./subject.ts"
@@ -26,7 +27,7 @@ const propertyItem = (subject: Subject, links: Links, { checked, name, statement
   if (meaning === undefined && statement === undefined) {
     throw new Error(`describe ${name} under claims on the page of ${subject.name}`)
   }
-  const limit = subject.suite?.page?.proved?.[name]?.limit ?? CORE_PROTOCOLS[subject.name]?.provedOnly
+  const { limit } = coverageOf(subject, name)
   const proved = `[proved](#proof)${limit === undefined ? "" : " in part"}`
   const evidence = [
     ...isDuty(checked?.property) ? ["a duty"] : [],

@@ -1,39 +1,49 @@
 /**
- * Which of a core protocol's main properties its proofs cover. A proof may state one under another name, or only in part.
+ * How far a protocol's proofs cover its properties. A proof may state one under another name, or only in part.
  *
  * @module
  */
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { ALL } from "./markup.ts"
+import { PROOF_LIMITS } from "./proof-limits.ts"
 import { provedOf, type Subject } from "./subject.ts"
 
 const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" })
 
 /**
- * The proved claims that stand for a property, and the page's sentence on what they leave out.
+ * The proved claims that stand for a property, and the sentences on what they leave out, if anything.
  *
  * @throws if the page names a claim that no proof has.
  */
-const coverageOf = (subject: Subject, property: string) => {
+export const coverageOf = (subject: Subject, property: string) => {
   const { by, limit } = subject.suite?.page?.proved?.[property] ?? {}
   const proved = provedOf(subject)
   const claims = (by ?? [property]).flatMap((name) => proved.filter((claim) => claim.name === name))
   if (subject.proofs !== undefined && claims.length < (by?.length ?? 0)) {
     throw new Error(`the page of ${subject.name} names ${by} under proved; its proofs lack one of these claims`)
   }
-  return { claims, limit }
+  const limits = new Set([...claims.map(({ proof }) => PROOF_LIMITS[proof]), limit].filter(Boolean))
+  return { claims, limit: [...limits].join(" ") || undefined }
 }
 
-/** How far a main property is proved, as sentences of Markdown. */
-export const coverageWords = (subject: Subject, property: string): string => {
+/** The label of a proved claim. */
+export const provedLabel = (isPartial: boolean): string => isPartial ? "Proved in part" : "Proved for any size"
+
+/**
+ * How far a property is proved, as sentences of Markdown.
+ *
+ * @param lead - writes the start of the text from the label, and from the property's names in the proof if they differ.
+ */
+export const coverageWords = (
+  subject: Subject,
+  property: string,
+  lead = (label: string, names?: string): string => `[${label}](#proof)${names ? `, as ${names}` : ""}.`,
+): string => {
   const { claims, limit } = coverageOf(subject, property)
-  if (claims.length === 0) return `Not proved. ${limit ?? ""}`.trimEnd()
   const isRenamed = claims.some(({ name }) => name !== property)
-  const as = isRenamed ? `, as ${ALL.format(claims.map(({ name }) => `\`${name}\``))}` : ""
-  const label = `[Proved for any size](#proof)${limit === undefined ? "" : ", in part"}${as}.`
-  const only = CORE_PROTOCOLS[subject.name]?.provedOnly
-  const scope = limit ?? (only && `The proof has a limited scope: ${only}.`)
-  return scope === undefined ? label : `${label} ${scope}`
+  const names = isRenamed ? ALL.format(claims.map(({ name }) => `\`${name}\``)) : undefined
+  const start = claims.length === 0 ? "Not proved." : lead(provedLabel(limit !== undefined), names)
+  return `${start} ${limit ?? ""}`.trimEnd()
 }
 
 /** The main properties that the proofs cover, and those that they do not, as sentences of Markdown. */

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { escaped } from "../../model-check/report/text/markup.ts"
 import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import { instantiate } from "../../src/system/proof/instance.ts"
 import { conditionsOf } from "../../src/system/proof/summary.ts"
 import { blocks, collapsed, headed, labelled, list, literal, literalWithCode } from "./markdown.ts"
-import { ALL, counted, type Definition, folded, proseMarkup } from "./markup.ts"
+import { ALL, counted, type Definition, folded, inline, proseMarkup, textOf } from "./markup.ts"
+import { PROOF_LIMITS } from "./proof-limits.ts"
 import { unknownWords } from "./proof-unknowns.ts"
 import { type NamedSummary, provedOf, type Subject } from "./subject.ts"
 
@@ -56,8 +56,9 @@ const provesWords = (proof: NamedSummary, previous: NamedSummary | undefined): s
   const isExtension = before.length > 1 && before.every((item) => items.includes(item))
   const names = provedOf({ proofs: [proof] }).map(({ name }) => name)
   const added = names.filter((_, at) => !before.includes(items[at]))
-  if (!isExtension) return `Proves ${ALL.format(names)}.`
-  return `Proves the same as the previous proof${added.length === 0 ? "" : `, and also ${ALL.format(added)}`}.`
+  const proves = PROOF_LIMITS[proof.name] ? "Proves, in part," : "Proves"
+  if (!isExtension) return `${proves} ${ALL.format(names)}.`
+  return `${proves} the same as the previous proof${added.length === 0 ? "" : `, and also ${ALL.format(added)}`}.`
 }
 
 const PREMISES = "Assumptions and trusted code"
@@ -80,6 +81,7 @@ const partsOf = (proofs: ReadonlyArray<NamedSummary>) => {
         ...unknowns.length === 0 ? [] : [`This proof holds for ${literal(ALL.format(unknowns))}.`],
         ...fixed.length === 0 ? [] : [`It fixes ${ALL.format(fixed.map((option) => `\`${option}\``))}.`],
       ].join(" "),
+      PROOF_LIMITS[proof.name] ?? "",
       list(propertyItems(proof).filter((item) => !described.has(item))),
       headed("It has further conditions:", list(Object.values(own))),
     )
@@ -96,15 +98,17 @@ export const markdownProofs = ({ proofs = [] }: Subject): string => {
   return blocks("### Proof", shared, collapsed(PREMISES, premises), ...all)
 }
 
-/** The lemmas of a proof on the site. */
-export const lemmasOf = ({ name: proof, statements }: NamedSummary): ReadonlyArray<Definition> =>
-  statements.filter(({ kind }) => kind === "lemma")
-    .map(({ description, name }) => ({ id: `${proof}/${name}`, name, text: description }))
+/** The lemmas of a proof on the site, each with its description as HTML too. */
+export const lemmasOf = ({ name: proof, statements }: NamedSummary): ReadonlyArray<Definition & { markup: string }> =>
+  statements.filter(({ kind }) => kind === "lemma").map(({ description, name }) => {
+    const markup = inline(literalWithCode(description))
+    return { id: `${proof}/${name}`, name, markup, text: textOf(markup) }
+  })
 
 const lemmasMarkup = (proof: NamedSummary): string => {
   const lemmas = lemmasOf(proof)
-  const entries = lemmas.map(({ id, name, text }) =>
-    `<div id="${id}"><dt><code>${name}</code></dt><dd>${escaped(text)}</dd></div>`
+  const entries = lemmas.map(({ id, markup, name }) =>
+    `<div id="${id}"><dt><code>${name}</code></dt><dd>${markup}</dd></div>`
   )
   return lemmas.length === 0 ? "" : folded(
     counted(lemmas.length, "lemma"),
@@ -119,7 +123,7 @@ export const proofsMarkup = ({ name, proofs = [] }: Subject): string => {
   const { each, premises, shared } = partsOf(proofs)
   const prose = (markdown: string): string => `<div class="prose">${proseMarkup(markdown)}</div>`
   const all = each.map(({ proof, proves, text }) => folded(proof.name, proves, prose(text) + lemmasMarkup(proof)))
-  return `<h3 id="proof">Proof for any size</h3>
+  return `<h3 id="proof">Proof</h3>
 <p>Rerun the <a href="../guides/proofs.html">proof</a> with <code>npx touchstone prove ${name}</code>.</p>
 ${[prose(shared), folded(PREMISES, "", prose(premises)), ...all].join("\n")}`
 }

@@ -53,9 +53,11 @@ export const pathOf = (subject: Pick<Subject, "name">): string => `specification
 /** The path of a core protocol's Markdown page in the repository. */
 export const markdownPathOf = (name: string): string => `docs/protocols/${name.split("/")[1]}.md`
 
-/** The claims that a subject's proofs establish. Of two with one name, it is that of the later proof. */
+/** The claims that a subject's proofs establish, each with its proof. Of two with one name, it is that of the later proof. */
 export const provedOf = ({ proofs = [] }: Pick<Subject, "proofs">) => {
-  const claims = proofs.flatMap(({ statements }) => statements).filter(({ kind }) => kind !== "lemma")
+  const claims = proofs.flatMap(({ name: proof, statements }) =>
+    statements.filter(({ kind }) => kind !== "lemma").map((claim) => ({ ...claim, proof }))
+  )
   return [...new Map(claims.map((claim) => [claim.name, claim])).values()]
 }
 

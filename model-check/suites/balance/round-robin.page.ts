@@ -35,12 +35,6 @@ export const roundRobinPage: ProtocolPage = {
     `Nothing limits how long a lap takes, so servers that [keep rejoining ahead of the index](bug:others-rejoin) can
     delay it forever.`,
   ],
-  proved: {
-    onlyHealthy: { limit: "The proof keeps the list of servers fixed, and has only the weights 0 and 1." },
-    evenly: {
-      limit: "The proofs cover requests between two changes of membership; `keepsTurn` covers each change alone.",
-    },
-  },
   good: {
     configuration: "stable",
     title: "The index goes around the ring",

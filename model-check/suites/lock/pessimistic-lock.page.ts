@@ -47,9 +47,6 @@ export const pessimisticLockPage: ProtocolPage = {
   departures:
     "Redis uses a random value as the owner token, and its client subtracts two timestamps. Ours numbers its " +
     "requests, and sets a timer.",
-  proved: {
-    exclusive: { limit: "The proof assumes a sufficient margin, and does not show that `minLease` gives one." },
-  },
   // The row with the most faults has no second request, no extension and no drift.
   evidence: {
     properties: {

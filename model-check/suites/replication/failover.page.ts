@@ -67,12 +67,7 @@ export const failoverPage: ProtocolPage = {
   departures:
     "In PacificA, the primary serves reads alone under a lease, and the log is on disk. Ours confirms reads with " +
     "its replicas, so that safety needs no clock, and keeps the state in memory. The paper has no switchover.",
-  proved: {
-    keepsAcknowledged: {
-      by: ["membersHaveAcknowledged", "keepsState", "primaryHasState"],
-      limit: "The proof leaves out chunked transfers, session expiry, and servers outside the first view.",
-    },
-  },
+  proved: { keepsAcknowledged: { by: ["membersHaveAcknowledged", "keepsState", "primaryHasState"] } },
   // The row with the most faults has a single request, whose history is always linearizable. Only a counter shows
   // that a request has run twice.
   evidence: { properties: { linearizable: ["only-slow", "counter-stops"] } },
