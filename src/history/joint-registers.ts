@@ -21,8 +21,10 @@ interface Register {
 }
 
 /** A read or a write. */
-interface Access extends Pick<Entry, "invoked" | "returned"> {
+interface Access {
   readonly entry: number
+  invoked: number
+  returned: number
   readonly register: Register
   readonly isWrite: boolean
   /** Its predecessors in program order, and the write that it read. */
@@ -56,19 +58,22 @@ const accessesOf = (
       }
     }
   }
+  const isNeeded = ({ entry, reads }: Access): boolean => entries[entry].answer !== undefined || reads.length > 0
   let start = 0
   for (const { length } of threads) {
-    for (let entry = start + 1; entry < start + length; entry++) accesses[entry].after.push(accesses[entry - 1])
-    start += length
+    const own = accesses.slice(start, start += length).filter(isNeeded)
+    for (const [at, access] of own.entries()) {
+      if (at > 0) access.after.push(own[at - 1])
+      // A read that may be arbitrarily stale would otherwise keep the frontier from moving.
+      for (const { invoked } of access.after) access.invoked = Math.max(access.invoked, invoked)
+    }
   }
   for (const [later, all] of predecessorsIn(entries)) for (const one of all) accesses[later].after.push(accesses[one])
-  return accesses.filter(({ entry, reads }) => entries[entry].answer !== undefined || reads.length > 0)
-    .map((access) => {
-      // A write is due when its first read is, even if it timed out.
-      const returned = access.reads.reduce((first, read) => Math.min(first, read.returned), access.returned)
-      return Object.assign(access, { returned })
-    })
-    .toSorted((one, other) => one.returned - other.returned || one.invoked - other.invoked)
+  // A write is due when its first read is, even if it timed out.
+  for (const write of accesses) for (const read of write.reads) write.returned = Math.min(write.returned, read.returned)
+  return accesses.filter(isNeeded).toSorted((one, other) =>
+    one.returned - other.returned || one.invoked - other.invoked
+  )
 }
 
 const isEnabled = ({ after, isWrite, register }: Access): boolean =>
@@ -169,7 +174,7 @@ class Schedule {
 /**
  * Looks for a linearization that respects program order across partitions.
  *
- * @param threads - an entry without a result must be alone in its thread.
+ * @param threads - an entry without a result takes effect at its place in its thread, or never.
  * @returns indices into the concatenated threads, or `undefined`, which proves nothing.
  */
 export const linearizeJointly = (
