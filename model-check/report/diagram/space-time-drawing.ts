@@ -257,7 +257,9 @@ const play = (player) => {
   const items = [...player.querySelectorAll(".trace li")], last = items.length - 1
   const cells = [...player.querySelectorAll(".state [data-from]")]
   const said = player.querySelector(".end"), end = said.textContent
-  const again = player.dataset.loop === undefined ? 0 : Math.min(last, Number(player.dataset.loop) + 1)
+  // A lasso that only stutters has no steps to repeat. One with a single step returns to the state before it.
+  const loop = Number(player.dataset.loop ?? last), isCycle = loop < last
+  const again = isCycle ? Math.min(loop + 1, last - 1) : 0
   const steps = document.createElement("div")
   steps.className = "steps"
   steps.innerHTML = "<button type=button>Back</button><button type=button></button><span></span>"
@@ -287,7 +289,7 @@ const play = (player) => {
     said.textContent = now === last && end !== "" ? end : buttons[now].textContent
     said.classList.toggle("over", now === last && end !== "")
     back.disabled = now === 0
-    next.textContent = now < last ? "Next step" : again > 0 ? "Repeat the loop" : "Restart"
+    next.textContent = now < last ? "Next step" : isCycle ? "Repeat the loop" : "Restart"
     steps.lastChild.textContent = now + " of " + last
   }
   const move = (to) => {
@@ -300,8 +302,8 @@ const play = (player) => {
   player.addEventListener("keydown", (event) => {
     if (event.altKey || event.ctrlKey || event.metaKey) return
     const isStep = event.target.closest(".trace") !== null
-    const go = { ArrowRight: () => now < last || again > 0 ? onward() : undefined, ArrowLeft: () => move(now - 1),
-      ...isStep && { ArrowDown: () => now < last || again > 0 ? onward() : undefined, ArrowUp: () => move(now - 1), Home: () => move(0), End: () => move(last) } }[event.key]
+    const go = { ArrowRight: () => now < last || isCycle ? onward() : undefined, ArrowLeft: () => move(now - 1),
+      ...isStep && { ArrowDown: () => now < last || isCycle ? onward() : undefined, ArrowUp: () => move(now - 1), Home: () => move(0), End: () => move(last) } }[event.key]
     if (go === undefined) return
     event.preventDefault()
     go()

@@ -11,10 +11,11 @@ import { nameOf, showConstants } from "../text/configuration.ts"
 import { count, counted } from "../text/count.ts"
 import { escaped } from "../text/markup.ts"
 import { legible, legibleData } from "../text/string.ts"
+import { fairnessLines } from "../trace/lasso-text.ts"
 import { escapedText, failureSummary, type Reported } from "./junit.ts"
-import { aboveTrace, belowTrace, meaningLines, violationsFirst } from "./property-text.ts"
+import { explanationLines } from "./property-text.ts"
 import { tallyText } from "./summary.ts"
-import { coverageTable, resultText } from "./text.ts"
+import { coverageTable, introductionLines, resultText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
 export const withDiagrams = <Values, Step>(renderer: Renderer<Values, Step>): Renderer<Values, Step> => ({
@@ -30,13 +31,23 @@ h1 { font-size: 22px } h2 { font-size: 17px; display: inline; overflow-wrap: any
 details { border-top: 1px solid var(--line); padding: 8px 0 } summary { cursor: pointer }
 .right { color: var(--good) } .wrong { color: var(--bad); font-weight: 600 }
 pre { font: 13px/1.5 ui-monospace, "DejaVu Sans Mono", Menlo, Consolas, monospace; white-space: pre-wrap; overflow-wrap: anywhere }
-.said { white-space: pre-wrap }`
+details details { border: 0; padding: 0 0 12px }
+.said { white-space: pre-wrap; overflow-wrap: anywhere; margin: 0 0 12px }`
 
-/** Renders a trace with its heading and explanation. The last step of a violation stays marked. */
+const paragraph = (lines: ReadonlyArray<string>): string =>
+  lines.length === 0 ? "" : `<p class="said">${escaped(lines.join("\n"))}</p>`
+
+/** The fair actions of a lasso are folded, since there may be dozens, and they rarely explain the violation. */
+const fairnessOf = ({ fairness = [] }: TextProperty): string =>
+  fairness.length === 0
+    ? ""
+    : `<details><summary>Why this run is fair</summary>${paragraph(fairnessLines(fairness, Infinity))}</details>`
+
+/** Renders a trace below its heading and the markup of its explanation. The last step of a violation stays marked. */
 const drawnTrace = (heading: string, explanation: string, diagram: SpaceTime, isViolation = true): string =>
   [
     `<h3>${escaped(heading)}</h3>`,
-    ...explanation === "" ? [] : [`<p class="said">${escaped(explanation)}</p>`],
+    explanation,
     `<div${isViolation ? " class=\"violation\"" : ""}>${playerMarkup(diagram)}</div>`,
   ].join("\n")
 
@@ -53,7 +64,7 @@ const traceOf = (property: TextProperty, outcome: TextOutcome): string => {
   const of = parameters === "" ? "" : ` for ${parameters}`
   return drawnTrace(
     `${verdict} ${name} (${kind}${of})`,
-    [...meaningLines(property), ...aboveTrace(property), ...belowTrace(property, outcome, Infinity)].join("\n"),
+    paragraph(explanationLines(property, outcome)) + fairnessOf(property),
     narrated(trace.diagram, trace.story),
     verdict === "violated",
   )
@@ -74,6 +85,9 @@ const section = (reported: Reported, isOpen: boolean): string => {
   const { error, report } = outcome
   const isGood = isAsExpected(outcome)
   const errorDiagram = error?.trace?.diagram
+  const tracesOf = (isViolated: boolean): ReadonlyArray<string> =>
+    report.properties.filter(({ verdict }) => (verdict === "violated") === isViolated)
+      .map((property) => traceOf(property, outcome))
   const verdict = isGood
     ? `<span class="right">${resultText(report)}, as expected</span>`
     : `<span class="wrong">${escaped(failureSummary(reported))}</span>`
@@ -83,10 +97,12 @@ const section = (reported: Reported, isOpen: boolean): string => {
     }${count(report.generated)} generated, ${report.seconds.toFixed(2)} s · ${
       escaped(showConstants(outcome.constants))
     }</summary>`,
-    // The traces are drawn below.
-    `<pre>${escapedText(reported, { untraced: true, describes: true }).trim()}</pre>`,
+    paragraph(introductionLines(outcome)),
+    // A counterexample comes before the statistics and the assumptions.
+    ...tracesOf(true),
+    `<pre>${escapedText(reported, { untraced: true }).trim()}</pre>`,
     ...errorDiagram === undefined ? [] : [drawnTrace("trace to the error", "", errorDiagram)],
-    ...violationsFirst(report.properties).map((property) => traceOf(property, outcome)),
+    ...tracesOf(false),
     coverageOf(outcome),
     "</details>",
   ].join("\n")

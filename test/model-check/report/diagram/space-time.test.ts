@@ -182,6 +182,21 @@ describe("a player", () => {
     document.querySelectorAll<any>(".trace li")[3]?.click()
     expect(caption()).toBe("Nobody answers.")
   })
+
+  it.each([
+    ["has a cycle", 1, "Repeat the loop", "2 of 3"],
+    ["repeats one step", 2, "Repeat the loop", "2 of 3"],
+    ["only stutters", 3, "Restart", "0 of 3"],
+  ])("leaves the last step of a lasso that %s", (_, loop, label, position) => {
+    const document = documentOf(playerMarkup({ ...drawn, loop }))
+    const script = document.createElement("script")
+    script.textContent = TRACE_SCRIPT
+    document.body.append(script)
+    const [, next] = document.querySelectorAll<any>(".steps button")
+    expect(next.textContent).toBe(label)
+    next.click()
+    expect(document.querySelector(".steps span")?.textContent).toBe(position)
+  })
 })
 
 describe("a crowded diagram", () => {

@@ -40,6 +40,14 @@ describe.concurrent("a page of results", () => {
     expect(classes().slice(2, 6)).toEqual(["", "", "now", "later"])
   })
 
+  it("explains a liveness violation before its fair actions, its trace and the statistics", async () => {
+    const file = join(mkdtempSync(join(tmpdir(), "touchstone-")), "results.html")
+    await touchstone("check", "two-phase-commit/sabotage-asked-once", "--html", file)
+    expect(readFileSync(file, "utf8")).toMatch(
+      /Seeded bug: [^]*Expected: .*\nthe goal of terminates[^]*<details><summary>Why this run is fair[^]*"player"[^]*distinct states/,
+    )
+  })
+
   it("is rejected before any check if the file is not writable or --json is set", async () => {
     const nowhere = await touchstone("check", "consensus", "--html", "nowhere/at/all.html")
     expect(nowhere).toMatchObject({ status: 2, stdout: "" })
