@@ -28,12 +28,12 @@ const suiteOptions = (subjects: ReadonlyArray<Subject>): string =>
     }</optgroup>`
   ).join("")
 
-const setup = (subjects: ReadonlyArray<Subject>): string => `<form id="setup">
-  <select id="suite" aria-label="Protocol">${suiteOptions(subjects)}</select>
-  <select id="configuration" aria-label="Configuration"></select>
+const setup = (subjects: ReadonlyArray<Subject>): string => `<form id="setup" autocomplete="off">
+  <select id="suite" aria-label="Protocol"><option value="" hidden>Loading …</option>${suiteOptions(subjects)}</select>
+  <select id="configuration" aria-label="Configuration" disabled><option>Loading …</option></select>
   <span id="constants"></span>
-  <button>Apply</button>
-  <button type="button" id="check">Run the checker</button>
+  <button disabled>Apply</button>
+  <button type="button" id="check" disabled>Run the checker</button>
   <a id="specification" href="specifications/index.html">Specification</a>
 </form>
 <pre id="verdict" role="status"></pre>`

@@ -6,7 +6,7 @@
  * @module
  */
 import { FAILURE_KINDS } from "../suite-definition/failure-kind.ts"
-import { type Element, element, history, location, part } from "./browser/dom.ts"
+import { addEventListener, document, type Element, element, history, location, part } from "./browser/dom.ts"
 import { explore } from "./browser/explore.ts"
 import type { WorkerResponse } from "./request.ts"
 import type { Chosen, ModelChoice } from "./worker.ts"
@@ -49,9 +49,8 @@ const connectWorker = (text: string) => {
 
 /** Parses the URL's query, such as `?commit/two-phase-commit/blocked-2&participants=3`. */
 const choiceInUrl = (): ModelChoice => {
-  // Programs that rewrite a link append `=` to each parameter that lacks one.
-  const parameters: ReadonlyArray<string> = location.search.slice(1).split("&")
-    .map((parameter: string) => decodeURIComponent(parameter.replace(/=$/, "")))
+  // Our links escape the `=` of a constant, and programs that rewrite a link append one to each parameter that lacks it.
+  const parameters = Array.from(new URLSearchParams(location.search), ([key, value]) => value ? `${key}=${value}` : key)
   const pairs = parameters.filter((parameter) => parameter.includes("="))
   return {
     name: parameters.find((parameter) => !pairs.includes(parameter)) ?? "",
@@ -67,10 +66,24 @@ const showStatus = (status: string): void => {
   part("verdict").textContent = status
 }
 
+/** Opens another model. The browser keeps this page meanwhile, so the model that the menus no longer name is hidden. */
+const leaveFor = (url: string): void => {
+  document.querySelector("main").classList.add("leaving")
+  // The browser's Back may restore the page as it was left.
+  addEventListener("pageshow", ({ persisted }: { readonly persisted: boolean }) => persisted && location.reload())
+  location.href = url
+}
+
+/** The suite in the menu to which a configuration belongs. */
+const suiteOf = (name: string): string | undefined =>
+  Array.from(part("suite").options, ({ value }: Element) => value as string)
+    .find((suite) => suite !== "" && `${name}/`.startsWith(`${suite}/`))
+
 /** Fills in the form. The page already lists the suites, by family. */
 const showChoice = ({ configuration, configurations, constants, suite }: Chosen): void => {
   part("specification").href = `specifications/${suite.replaceAll("/", "-")}.html`
   part("suite").value = suite
+  for (const control of part("setup").elements) control.disabled = false
   part("configuration").replaceChildren(
     ...GROUPS.flatMap(({ kind, label }) => {
       const options = configurations.filter((one) => one.kind === kind)
@@ -89,11 +102,7 @@ const showChoice = ({ configuration, configurations, constants, suite }: Chosen)
 
 /** Navigates when the form changes. If only constants change, the path is passed on and replayed as far as possible. */
 const listenToForm = ({ configuration, constants, set, suite }: Chosen): void => {
-  part("suite").addEventListener("change", () => location.href = urlOf(part("suite").value))
-  part("configuration").addEventListener(
-    "change",
-    () => location.href = urlOf(`${suite}/${part("configuration").value}`),
-  )
+  part("configuration").addEventListener("change", () => leaveFor(urlOf(`${suite}/${part("configuration").value}`)))
   part("setup").addEventListener("submit", (event: any) => {
     event.preventDefault()
     const isSet = ({ name, value }: Element): boolean =>
@@ -124,14 +133,23 @@ export const chooseAndExplore = async (): Promise<void> => {
   const choice = choiceInUrl()
   const hasPath = location.hash !== ""
   const name = choice.name || (hasPath ? FORMERLY_FIRST : FIRST)
-  const chosen = await choose([{ ...choice, name, hasPath }, { name, set: {}, hasPath }, { name: FIRST, set: {} }])
+  const suite = suiteOf(name)
+  part("suite").value = suite ?? ""
+  part("suite").addEventListener("change", () => leaveFor(urlOf(part("suite").value)))
+  const chosen = await choose([
+    { ...choice, name, hasPath },
+    { name, set: {}, hasPath },
+    { name: suite ?? FIRST, set: {} },
+  ])
+  // The path belongs to the configuration that the link names.
+  const isNamed = name === chosen.suite || name === `${chosen.suite}/${chosen.configuration}`
   const ignored = Object.keys(choice.set).filter((name) => !(name in chosen.set))
   if (ignored.length > 0 && part("verdict").textContent === "") {
     showStatus(`Ignored in the link, since this protocol has no such constant: ${ignored.join(", ")}`)
   }
   // The URL is the link that the reader shares, so it names exactly the model that is shown.
   const set = Object.entries(chosen.set).map((pair) => pair.join("="))
-  history.replaceState(null, "", urlOf(`${chosen.suite}/${chosen.configuration}`, set, location.hash))
+  history.replaceState(null, "", urlOf(`${chosen.suite}/${chosen.configuration}`, set, isNamed ? location.hash : ""))
   showChoice(chosen)
   listenToForm(chosen)
   part("check").addEventListener("click", () => {
@@ -141,6 +159,7 @@ export const chooseAndExplore = async (): Promise<void> => {
   })
   explore((request: object) => send({ request }), chosen.begins, {
     hint: "This link opens the same configuration, constants and path.",
+    copy: "Copy link",
     text: (fragment) => new URL(fragment, location.href).href,
   })
 }

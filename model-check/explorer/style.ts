@@ -17,7 +17,8 @@ button, input, select {
   padding: .35rem .75rem; border: 1px solid var(--line); border-radius: 6px;
   font: inherit; color: inherit; background: var(--ground);
 }
-button, summary { cursor: pointer }
+button, summary { cursor: pointer; touch-action: manipulation }
+main > details { margin-top: .75rem }
 button:disabled { opacity: .45; cursor: default }
 button:hover:enabled { border-color: var(--ink) }
 select { max-width: min(22rem, 100%) }
@@ -38,7 +39,7 @@ footer { margin-top: 1.5rem; color: var(--quiet); font-size: .9rem }
 footer kbd { float: none; margin: 0 .15rem 0 0; padding: 0 .3rem }`
 
 const CONTROLS = `
-main > header, #setup, #find { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center }
+main > header, #transport, #setup, #find { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center }
 #setup { margin-bottom: 1rem; padding-bottom: 1rem; border-bottom: 1px solid var(--line) }
 #setup label { margin-right: .5rem; white-space: nowrap }
 #constants { display: contents }
@@ -47,6 +48,8 @@ main > header, #setup, #find { display: flex; flex-wrap: wrap; gap: .5rem; align
 #verdict { max-height: 50vh; overflow: auto }
 #verdict:empty, #story:empty { display: none }
 #play { min-width: 4.75rem }
+#copy { min-width: 6.5rem }
+.leaving > :not(#setup), .leaving #setup > :not(select) { visibility: hidden }
 #story { margin: .25rem 0 0; max-width: 60rem }
 #find { margin-top: .75rem }
 #condition { flex: 1 1 14rem; min-width: 0; font-family: ui-monospace, monospace; font-size: .9rem }
@@ -55,10 +58,24 @@ main > header, #setup, #find { display: flex; flex-wrap: wrap; gap: .5rem; align
   overflow-wrap: anywhere; white-space: pre-wrap;
 }`
 
-/** `--top` is the distance of the trace from the top of the page, so the trace ends within the window. */
+/**
+ * `--top` is the distance of the trace from the top of the page, so the trace ends within the window. In one column, the
+ * trace has a fixed height, so that the steps below it stay in place, and the buttons that move along it stay in view.
+ */
 const PANELS = `
 #panels { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0 2rem }
 #panels .changed { background: var(--now); font-weight: 650 }
+@media (max-width: 59.99rem) {
+  html { scroll-padding-bottom: 4.5rem }
+  body { padding-bottom: 4rem }
+  #transport { position: fixed; inset: auto 0 0; z-index: 2; padding: .5rem 1rem; background: var(--ground) }
+  #transport { border-top: 1px solid var(--line) }
+  #transport button { flex: 1 1 auto; min-height: 2.75rem }
+  #trace-panel { display: contents }
+  #trace-panel > * { order: -1 }
+  #trace-panel > #neighbourhood { order: 1 }
+  #trace { height: 40svh; overflow: auto; background: var(--stone); border-radius: 6px }
+}
 @media (min-width: 60rem) {
   #panels { grid-template-columns: minmax(0, 10fr) minmax(0, 6fr) minmax(0, 13fr) }
   #trace-panel { order: -1 }

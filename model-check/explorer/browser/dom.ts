@@ -5,7 +5,7 @@
  */
 
 /** DOM globals are untyped here, since the project uses only Node's types. */
-export const { addEventListener, document, history, location } = globalThis as any
+export const { addEventListener, document, history, location, navigator } = globalThis as any
 
 /** An element of the page. */
 export type Element = any

@@ -26,8 +26,9 @@ export const listenToKeyboard = (navigator: PathNavigator): void => {
   }
   document.addEventListener("keydown", (event: any) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select")) return
-    const chosen = [...document.querySelectorAll(".choice")].find((choice) => choice.dataset.key === event.key)
-    const act = chosen === undefined ? actions[event.key] : () => chosen.click()
+    const chosen = () => [...document.querySelectorAll(".choice")].find(({ dataset }) => dataset.key === event.key)
+    const mayBeStep = navigator.isLoading ? /^[a-z1-9]$/.test(event.key) : chosen() !== undefined
+    const act = mayBeStep ? () => navigator.whenShown(() => chosen()?.click()) : actions[event.key]
     if (act === undefined) return
     event.preventDefault()
     act()

@@ -27,11 +27,13 @@ const pathInUrl = (): ExplorerPath =>
 interface Listeners {
   /** The scene of a new position has arrived. */
   readonly onScene: (scene: Scene) => void
+  /** The position has changed, although its scene may not have arrived. */
+  readonly onMove: () => void
   /** The user moves or searches, as opposed to autoplay. */
   readonly onUserAction: () => void
 }
 
-/** Moves along paths. The position changes only when the model's host has responded with the scene. */
+/** Moves along paths. The position changes immediately, so that quick clicks add up while the scenes follow. */
 export class PathNavigator {
   path: ExplorerPath = []
   undone: ExplorerPath = []
@@ -40,6 +42,8 @@ export class PathNavigator {
   #latestRequest = 0
   /** The notices of the scene that is shown. They stay while messages come and go. */
   #notices: ReadonlyArray<Notice> = []
+  /** The actions that wait for the scene of the position. Absent while that scene is shown. */
+  #waiting: Array<() => void> | undefined
 
   constructor(send: SendRequest, listeners: Listeners) {
     this.#send = send
@@ -59,16 +63,33 @@ export class PathNavigator {
     void this.#load(pathInUrl(), [])
   }
 
-  /** Takes steps from the current state. */
-  take(steps: ExplorerPath): void {
+  /** Whether the scene of the position has yet to arrive. */
+  get isLoading(): boolean {
+    return this.#waiting !== undefined
+  }
+
+  /** Runs an action that depends on the scene of the position, once that is shown. Actions keep their order. */
+  whenShown(act: () => void): void {
+    if (this.#waiting === undefined) act()
+    else this.#waiting.push(act)
+  }
+
+  /** Takes steps from the end of a path. */
+  take(steps: ExplorerPath, from: ExplorerPath): void {
     // A name that starts with `@` selects another initial state.
-    this.#go(steps[0]?.startsWith("@") ? steps : [...this.path, ...steps], [])
+    this.#go(steps[0]?.startsWith("@") ? steps : [...from, ...steps], [])
   }
 
   /** Undoes or redoes steps until the path has this length. */
   seek(length: number): void {
     const whole = [...this.path, ...this.undone]
     if (length >= 0 && length <= whole.length) this.#go(whole.slice(0, length), whole.slice(length))
+  }
+
+  /** Undoes or redoes one step, after any steps that the user has already chosen. */
+  move(by: -1 | 1): void {
+    if (this.#waiting?.length) this.#waiting.push(() => this.move(by))
+    else this.seek(this.path.length + by)
   }
 
   /** Takes a step of autoplay. These steps replace each other in the browser's history. */
@@ -81,6 +102,7 @@ export class PathNavigator {
   /** Moves to the nearest state that meets a goal. */
   find(goal: SearchGoal): void {
     this.#listeners.onUserAction()
+    if (this.isLoading) return this.whenShown(() => this.find(goal))
     this.#tell(["Searching for up to 20 seconds. Any other action cancels the search."])
     void this.#handleLatest(this.#send({ way: this.path, wanted: goal }), (found) => {
       if ("none" in found) this.#tell([found.none])
@@ -101,12 +123,18 @@ export class PathNavigator {
   }
 
   async #load(path: ExplorerPath, undone: ExplorerPath, remark?: string): Promise<void> {
+    this.path = path
+    this.undone = undone
+    // An action that still waits was meant for the position that the user has just left.
+    const waiting: Array<() => void> = this.#waiting = []
+    this.#listeners.onMove()
     const handled = this.#handleLatest(this.#send({ way: path }), (scene) => {
       this.path = scene.reached
       // Steps that could not be replayed stay redoable, since the model may change again.
       this.undone = [...scene.lost?.steps ?? [], ...undone]
       this.#notices = [...noticesOf(scene), ...remark === undefined ? [] : [[remark, "bad"] as const]]
       this.#tell()
+      this.#listeners.onMove()
       this.#listeners.onScene(scene)
     })
     const request = this.#latestRequest
@@ -115,6 +143,9 @@ export class PathNavigator {
     }, SLOW_RESPONSE_MILLISECONDS)
     await handled
     clearTimeout(slowTimer)
+    if (this.#waiting !== waiting) return
+    this.#waiting = undefined
+    for (const act of waiting) this.whenShown(act)
   }
 
   /** Handles a response, unless a newer request has superseded it. */
