@@ -11,7 +11,8 @@ import { evaluator } from "../engine/step/evaluator.ts"
 import type { Narration } from "../report/diagram/space-time.ts"
 import { showValue } from "../report/text/value.ts"
 import type { Expressions } from "../suite-definition/expressions.ts"
-import { FieldPaths, READ, STATE } from "./field-paths.ts"
+import { rewritten, RUNTIME } from "./condition-rewriter.ts"
+import { ConditionRuntime } from "./condition-runtime.ts"
 import { shownProcesses } from "./shown-processes.ts"
 
 /** The text is not a valid condition. The message is shown to the user. */
@@ -21,10 +22,16 @@ class InvalidCondition extends Error {}
 const NAMES = /[\p{L}_$][\p{L}\p{N}_$]*/gu
 
 /** The names in scope for a condition: suite expressions, variables, and the local states of processes. */
-const namesInScope = (model: AnyModel, show: Expressions, parties: ReadonlyArray<string>): Expressions => ({
-  // A party of a model without processes has only the fields of its row.
-  ...Object.fromEntries(parties.map((name) => [name, () => undefined])),
-  ...Object.fromEntries((model.processes ?? []).map((name) => [name, (s: AnyState) => s["state"][name]])),
+const namesInScope = (
+  model: AnyModel,
+  show: Expressions,
+  parties: ReadonlyArray<string>,
+  runtime: ConditionRuntime,
+): Expressions => ({
+  ...Object.fromEntries(parties.map((name) => [
+    name,
+    (s: AnyState) => runtime.process(name, model.processes?.includes(name) ? s["state"][name] : undefined),
+  ])),
   ...Object.fromEntries(Object.keys(model.variables).map((name) => [name, (s: AnyState) => s[name]])),
   ...show,
 })
@@ -74,34 +81,42 @@ export const condition = (
   here: PlainState,
 ): Condition => {
   const processes = shownProcesses(model, narration, here)
-  const names = namesInScope(model, show, [...processes.keys()])
-  const isUnshadowed = ([name]: readonly [string, unknown]): boolean => !(name in model.variables || name in show)
-  const paths = new FieldPaths(text, new Map([...processes].filter(isUnshadowed)))
+  const runtime = new ConditionRuntime(processes)
+  const names = namesInScope(model, show, [...processes.keys()], runtime)
   const words = new Set(text.match(NAMES))
   const used = Object.entries(names).filter(([name]) => words.has(name) && isParameterName(name))
   const compiled = ((): Function => {
     try {
+      // The text is checked as it was typed, so that a syntax error does not quote the rewritten code.
+      void new Function(`"use strict"; return (${text}\n)`)
       return new Function(
         ...used.map(([name]) => name),
         "s",
-        STATE,
-        READ,
-        `"use strict"; return (${paths.rewritten}\n)`,
+        RUNTIME,
+        `"use strict"; return ${rewritten(text, runtime)}`,
       )
     } catch (error) {
       throw new InvalidCondition(`not a JavaScript expression: ${messageOf(error)}`)
     }
   })()
-  const readPath = paths.read.bind(paths)
-  const of = (s: AnyState): unknown => compiled(...used.map(([, read]) => read(s)), s, s, readPath)
+  const of = (s: AnyState): unknown => {
+    runtime.state = s
+    try {
+      return compiled(...used.map(([, read]) => read(s)), s, runtime)
+    } catch (error) {
+      // The JavaScript engine quotes the rewritten code when it cannot call or iterate a value.
+      if (!messageOf(error).includes(RUNTIME)) throw error
+      throw new TypeError("it calls a value that is not a function, or iterates over one that is not a list", {
+        cause: error,
+      })
+    }
+  }
   const unknownField = (): string | undefined => {
-    const { missing } = paths
-    if (missing === undefined) return undefined
-    const { name, others, parent } = missing
-    return `no searched state has the field ${parent}.${name}${alternatives(name, others)}`
+    const { missing } = runtime
+    return missing && `no searched state has the field ${missing.path}${alternatives(missing.name, missing.others)}`
   }
   const unmatched = (): ReadonlyArray<string> =>
-    paths.unmatched.map(({ name, seen, wanted }) =>
+    runtime.unmatched.map(({ name, seen, wanted }) =>
       `${name} is never ${wanted}; its values include ${seen.join(", ")}.`
     )
   let tried: unknown
@@ -109,7 +124,7 @@ export const condition = (
     tried = evaluator(model)(here, text, (s) => {
       const value = of(s)
       // The condition may be a boolean in the states that have its field.
-      if (value === undefined && paths.hasGaps) return false
+      if (value === undefined && runtime.hasGaps) return false
       return typeof value === "boolean" ? value : showValue(value)
     })
   } catch (error) {

@@ -4,12 +4,15 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { AnyModel } from "../../src/model/model.ts"
 import type { Trace, TraceStep } from "../../src/model/trace.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
 import { affectedProcesses } from "../report/diagram/space-time.ts"
 import { eventOf, flightsOf } from "../report/trace/flight.ts"
+import { lassosOf } from "../report/trace/path-lassos.ts"
+import { PropertyEvaluator } from "./property-evaluator.ts"
 
 /** After this many attempts the original order is kept. */
 const MAX_ATTEMPTS = 20_000
@@ -45,7 +48,23 @@ const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">
   encode([action, parameters])
 
 /**
- * A trace of a system with the same steps and the same final state, ordered in rounds, with faults as late as possible.
+ * Makes a function that lists the violated properties that the final state of a trace does not decide alone: a step
+ * property also reads the state before it, and a liveness property reads them all.
+ */
+const orderSensitiveViolations = (model: AnyModel): (trace: Trace) => ReadonlyArray<string> => {
+  const properties = Record.filter(model.properties, ({ about }) => about === "steps" || about === "behaviours")
+  const compiled = new CompiledModel({ ...model, properties })
+  const evaluator = new PropertyEvaluator(compiled)
+  return (trace) => {
+    if (trace.loop !== undefined) return lassosOf(model, trace).map(({ violation }) => violation.property)
+    const [state, before] = trace.steps.slice(-2).map(({ state }) => compiled.state(state)).toReversed()
+    return evaluator.decided({ before, state, next: [] }).map(({ property }) => property)
+  }
+}
+
+/**
+ * A trace of a system with the same steps, final state and violations, ordered in rounds, with faults as late as
+ * possible.
  *
  * @param keepsLast - whether the last step must stay last, because a step property is violated by it.
  * @param hasEarlyFaults - puts the faults as early as possible instead.
@@ -76,14 +95,27 @@ export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolea
     one[0] - other[0] || one[1] - other[1] || one[2] - other[2]
   )
   const last = pending.at(-1)
+  const traceOf = (order: ReadonlyArray<CompiledStep>): Trace => ({
+    ...trace,
+    steps: [
+      first,
+      ...order.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) })),
+    ],
+  })
+  const violationsOf = keepsLast || trace.loop !== undefined ? orderSensitiveViolations(model) : () => []
+  const violated = violationsOf(trace)
+  const isAsWrong = (other: Trace): boolean => new Set(violationsOf(other)).isSupersetOf(new Set(violated))
   const dead = new Set<string>()
   let tries = 0
   const backtrack = (
     state: CompiledState,
     ordered: ReadonlyArray<CompiledStep>,
     left: ReadonlyArray<PendingStep>,
-  ): ReadonlyArray<CompiledStep> | undefined => {
-    if (left.length === 0) return encode(compiled.plain(state)) === end ? ordered : undefined
+  ): Trace | undefined => {
+    if (left.length === 0) {
+      const reordered = encode(compiled.plain(state)) === end ? traceOf(ordered) : undefined
+      return reordered !== undefined && isAsWrong(reordered) ? reordered : undefined
+    }
     const place = `${left.map((one) => pending.indexOf(one)).join()} ${compiled.fingerprint(state)}`
     if (dead.has(place) || ++tries > MAX_ATTEMPTS) return undefined
     const enabled = enabledOf(state)
@@ -96,8 +128,5 @@ export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolea
     dead.add(place)
     return undefined
   }
-  const order = backtrack(start, [], wanted)
-  if (order === undefined) return trace
-  const reordered = order.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) }))
-  return { ...trace, steps: [first, ...reordered] }
+  return backtrack(start, [], wanted) ?? trace
 }

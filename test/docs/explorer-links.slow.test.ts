@@ -2,6 +2,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { linksWithoutViolation, showsViolation } from "../../docs/generator/explorer-links.ts"
 import { storyMarkup } from "../../docs/generator/story.ts"
+import { checked } from "../../docs/generator/suite-results.ts"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
 import { openingRun } from "../../model-check/explorer/opening.ts"
 import { suites } from "../../model-check/suites/index.ts"
@@ -20,15 +21,33 @@ describe("a link to a failing run", () => {
     ])
   })
 
-  for (const { configurations, name } of suites) {
+  for (const suite of suites) {
+    const { configurations, name, page } = suite
+    const explorerFor = (configuration: string) => (model: AnyModel) =>
+      new Explorer(model, {}, undefined, page && { page, configuration })
+
+    it(`of ${name} shows the violation that the checker has found, in the page's order`, async () => {
+      const blank: Array<string> = []
+      for (const configuration of configurations) {
+        const { constants, expected, model } = configuration
+        if (expected.verdict !== "violated") continue
+        const { trace } = (await checked(suite, configuration)).properties.find(({ name }) =>
+          name === expected.property
+        )!
+        const made = model(constants)
+        const { way } = explorerFor(configuration.name)(made).pathTo(expected.property, trace!, made)
+        if (!showsViolation(configuration, way)) blank.push(configuration.name)
+      }
+      expect(blank).toEqual([])
+    })
+
     long(`of ${name} shows its violation if it has no path`, async () => {
-      const explorerOf = (model: AnyModel) => new Explorer(model)
       const blank: Array<string> = []
       for (const configuration of configurations.filter(({ expected }) => expected.verdict === "violated")) {
         const { constants, expected, model } = configuration
         // The search has more time than on the site, since the machine may be busy.
         const { way } = await Effect.runPromise(
-          openingRun(model(constants), expected, undefined, explorerOf, { maxSeconds: 600 }),
+          openingRun(model(constants), expected, undefined, explorerFor(configuration.name), { maxSeconds: 600 }),
         )
         if (!showsViolation(configuration, way)) blank.push(configuration.name)
       }

@@ -76,7 +76,33 @@ describe("a learner who crashes the leader", () => {
   })
 })
 
+describe("the end of a transaction after a crash", () => {
+  it.each([
+    [
+      "two-phase-commit",
+      /^The protocol blocks here: coordinator has crashed permanently, and p1 and p2 are blocked, since/,
+    ],
+    ["presumed-abort", /coordinator has crashed permanently, and p\d is blocked\./],
+  ])("is named as blocking in %s", async (name, sentence) => {
+    const { explorer, way } = await opened(`commit/${name}`, "blocked-2")
+    expect(explorer.sceneAt(way).limits?.blocking).toMatch(sentence)
+  })
+
+  it("is not blamed on a bound if no running process knows the decision", async () => {
+    const { explorer, way } = await opened("commit/two-phase-commit")
+    expect(playedOut(explorer, way).limits?.blocking).toBeUndefined()
+    const { limits } = playedOut(explorer, [...way, "stop(coordinator)"])
+    expect(limits?.blocking).toMatch(/^The protocol blocks here/)
+    expect(limits?.reached).toBeUndefined()
+  })
+})
+
 describe("a search by the names of the tables", () => {
+  it("compares records by value", async () => {
+    const { find, way } = await opened("replication/raft-cluster")
+    expect(await find("s2.role === s3.role && new Set([s1.role, s2.role, s3.role]).size === 2")).toEqual({ way })
+  })
+
   it("finds a field of the summary, a tag, and a variable that is listed under its process", async () => {
     const { explorer, find } = await opened("replication/raft-cluster", "leader-crashes")
     const end = async (expression: string) => {
@@ -88,6 +114,14 @@ describe("a search by the names of the tables", () => {
       ["s2.term > s1.term", "s2.currentTerm > s1.currentTerm"],
       [`"Leader" === s1.role`, `s1.role._tag === "Leader"`],
       [`s1.status === "down"`, `status.s1 === "down"`],
+      [`s1.role === "leader"`, `s1.role._tag === "Leader"`],
+      ["s1.role !== s2.role", `s1.role._tag === "Candidate" || s2.role._tag === "Candidate"`],
+      ["s2.vote === s1", `s2.votedFor === "s1"`],
+      ["[s1, s2].every((p) => p.term === 1)", "s1.currentTerm === 1 && s2.currentTerm === 1"],
+      ["[s1, s2].every(({ term }) => term === 1)", "s1.currentTerm === 1 && s2.currentTerm === 1"],
+      [`[s1, s2].some((p) => status[p] === "down")`, `status.s1 === "down"`],
+      [`[s1, s2].map((p) => p.role).includes("leader")`, `s1.role._tag === "Leader"`],
+      ["timers === []", "timers.size === 0"],
     ]
     for (const [shown, stored] of same) {
       expect(await end(shown)).toBeGreaterThan(0)

@@ -1,0 +1,286 @@
+/**
+ * Evaluates the fields, methods and comparisons of a search condition as the explorer's tables show them.
+ *
+ * Plain JavaScript would find no match where the reader sees one. It compares records by identity, reads a misspelt
+ * field as `undefined`, and tells `2` from `"2"` and a tagged record from its tag. It also knows only one value for a
+ * name, although the summary may show `s1.log` as a list of terms. So an expression here has several *readings*.
+ *
+ * @module
+ */
+import type { AnyState } from "../../src/model/actions/action.ts"
+import { isView } from "../../src/model/values/collection-view.ts"
+import { isSameValue } from "../../src/model/values/encoding.ts"
+import { isObject, isPlain } from "../../src/model/values/plain.ts"
+import { showValue } from "../report/text/value.ts"
+import type { ShownProcess } from "./shown-processes.ts"
+
+/** The values that the tables show for an expression, with the model's own first. A missing field has none. */
+type Readings = ReadonlyArray<unknown>
+
+/** A place in the condition, and what the search has seen there. */
+interface Site {
+  /** The operand, or the record whose field is read. */
+  readonly text: string
+  /** The field that was read, and the fields that were there instead, until some state has it. */
+  missing?: { readonly name: string; readonly others: Set<string> } | "found"
+  /** The text with which the operand is compared, and its first values, until one matches. */
+  unmatched?: { readonly wanted: string; readonly seen: Set<string> } | "matched"
+}
+
+/** A field that was read, but that no state had. */
+interface MissingField {
+  readonly path: string
+  readonly name: string
+  /** The fields that its record had instead. */
+  readonly others: ReadonlyArray<string>
+}
+
+/** An operand that was compared with a text, and has never had that value. */
+interface Unmatched {
+  readonly name: string
+  readonly wanted: string
+  /** Some of the values that it had. */
+  readonly seen: ReadonlyArray<string>
+}
+
+/** The number of values that are remembered for each comparison. */
+const MAX_SEEN = 6
+
+/** The reading of a process that has its fields in the tables. */
+class Row {
+  readonly name: string
+  readonly process: ShownProcess
+  /** Its local state, when the condition last received it. */
+  local: unknown
+  constructor(name: string, process: ShownProcess) {
+    this.name = name
+    this.process = process
+  }
+}
+
+/** A set or a bag of the state throws if it is inspected as a record. */
+const isRecord = (value: unknown): value is { readonly [field: string]: unknown } =>
+  isObject(value) && !isView(value) && isPlain(value)
+
+const isSet = (value: unknown): value is Iterable<unknown> => isObject(value) && (isView(value) || value instanceof Set)
+
+const tagOf = (value: unknown): string | undefined =>
+  isRecord(value) && Object.hasOwn(value, "_tag") ? String(value["_tag"]) : undefined
+
+/** The text of a value. That of a tagged record is its tag, since its other fields vary. */
+const labelOf = (value: unknown): string =>
+  typeof value === "string" ? value : tagOf(value) ?? showValue(isSet(value) ? new Set(value) : value)
+
+/** A summary writes the tag `Leader` as `leader`. */
+const isShownAs = (value: unknown, text: unknown): boolean =>
+  typeof text === "string" && typeof value !== "string" && !isSet(value) &&
+  (tagOf(value)?.toLowerCase() === text.toLowerCase() || showValue(value) === text)
+
+/** The value of a field, in a list that is empty if there is no such field. */
+const fieldOf = (parent: any, key: PropertyKey): Readings => {
+  const value = parent?.[key]
+  return value !== undefined || (isObject(parent) && Object.hasOwn(parent, key)) ? [value] : []
+}
+
+/** The functions that a rewritten condition calls. It remembers enough to explain a search without a match. */
+export class ConditionRuntime {
+  /** The state in which the condition is being evaluated. */
+  state: AnyState = {}
+  readonly #rows: ReadonlyMap<string, Row>
+  readonly #sites: Array<Site> = []
+  /** The readings of the objects that the condition passes around, as in `[p1, p2].every((p) => …)`. */
+  readonly #readings = new WeakMap<object, Readings>()
+
+  constructor(processes: ReadonlyMap<string, ShownProcess>) {
+    this.#rows = new Map(Array.from(processes, ([name, process]) => [name, new Row(name, process)]))
+  }
+
+  /** Registers a place in the condition, and returns its number. */
+  site(text: string): number {
+    return this.#sites.push({ text }) - 1
+  }
+
+  /** The value of a process's name. A party of a model without processes has no local state. */
+  process(name: string, local: unknown = {}): unknown {
+    const row = this.#rows.get(name)!
+    row.local = local
+    return this.value([local, row])
+  }
+
+  /** @param name - the identifier that has this value. A process whose state is no object is known only by that. */
+  readings(value: unknown, name = ""): Readings {
+    const known = isObject(value) ? this.#readings.get(value) : undefined
+    const row = this.#rows.get(name)
+    return known ?? (row !== undefined && Object.is(value, row.local) ? [value, row] : [value])
+  }
+
+  /** The first reading. A record or a list is copied, so that the copy can stand for the others too. */
+  value(readings: Readings): unknown {
+    const [own] = readings
+    if (readings.length < 2 || !(isRecord(own) || Array.isArray(own))) return own
+    const lists = readings.filter(Array.isArray).filter((list) => list.length === own.length)
+    const copy = Array.isArray(own) ? own.map((_, at) => this.value(lists.map((list) => list[at]))) : { ...own }
+    this.#readings.set(copy, readings)
+    return copy
+  }
+
+  /** Reads a field. One that is missing in this state has no readings, and so evaluates to `undefined`. */
+  field(parent: Readings, given: unknown, at: number): Readings {
+    if (parent.length === 0) return []
+    const key = this.#nameOf(given) as PropertyKey
+    const row = parent.find((reading) => this.#isRow(reading))
+    // Of the other readings, only a list has parts that a table shows.
+    const own = () => parent.filter((one, at) => at === 0 || Array.isArray(one)).flatMap((one) => fieldOf(one, key))
+    const shown = row?.process.values(this.state, String(key)) ?? []
+    const values = shown.length > 0 ? shown : own()
+    const site = this.#sites[at]
+    if (values.length > 0) site.missing = "found"
+    else if (site.missing !== "found") {
+      site.missing ??= { name: String(key), others: new Set() }
+      const fields = row?.process.fields(this.state) ?? (isObject(parent[0]) ? Object.keys(parent[0]) : [])
+      for (const field of fields) site.missing.others.add(field)
+    }
+    return values.flatMap((value) => this.readings(value))
+  }
+
+  /** Calls a method on the first reading that has it. Methods that look for a member compare as {@link equals} does. */
+  invoke(receiver: Readings, method: string, args: ReadonlyArray<Readings>, at: number): unknown {
+    if (receiver.length === 0) return undefined
+    const index = receiver.findIndex((one: any) => typeof one?.[method] === "function")
+    if (index < 0) throw new TypeError(`${this.#sites[at].text}.${method} is not a function`)
+    const target: any = this.value(receiver.slice(index))
+    const [sought = []] = args
+    const isSought = (item: unknown): boolean => this.equals(this.readings(item), sought)
+    // A set of the state compares by value, and rejects a member that it can never have.
+    if (method === "has" && isView(target)) return target.has(this.#nameOf(this.value(sought)))
+    if (args.length === 1 && (Array.isArray(target) || isSet(target))) {
+      if (method === "includes" || method === "has") return Array.from(target).some(isSought)
+      if (method === "indexOf") return Array.from(target).findIndex(isSought)
+      if (method === "lastIndexOf") return Array.from(target).findLastIndex(isSought)
+    }
+    return target[method](...args.map((arg) => this.value(arg)))
+  }
+
+  /**
+   * Whether two expressions have a reading in common.
+   *
+   * @param isLoose - whether the operator is `==`, for which a missing field equals `null`.
+   * @param at - the site of the first operand, if the second is a text.
+   */
+  equals(one: Readings, other: Readings, isLoose = false, at?: number): boolean {
+    const [lefts, rights] = [one, other].map((side) => side.length === 0 ? [undefined] : side)
+    const isNothing = (side: Readings): boolean => (side[0] ?? null) === null
+    const isEqual = (isLoose && isNothing(one) && isNothing(other)) ||
+      lefts.some((left) => rights.some((right) => this.#isAlike(left, right)))
+    if (at !== undefined) this.#record(this.#sites[at], one, JSON.stringify(other[0]), isEqual)
+    return isEqual
+  }
+
+  /** The operator `!` on a field. It may have been meant to find a text such as `none`, which is truthy. */
+  not(field: Readings, at: number): boolean {
+    const [value] = field
+    this.#record(this.#sites[at], field, "falsy", !value || value === true)
+    return !value
+  }
+
+  /** An operand of `<`, `+` or the like, which would turn every record into the same text. */
+  operand(value: unknown, at: number): unknown {
+    const { text } = this.#sites[at]
+    if (isRecord(value)) {
+      throw new TypeError(`${text} is a record; use one of its fields: ${Object.keys(value).join(", ")}`)
+    }
+    if (Array.isArray(value) || isSet(value)) {
+      throw new TypeError(`${text} is a collection; use ${text}.${Array.isArray(value) ? "length" : "size"}`)
+    }
+    return value
+  }
+
+  /** The operand of `...`. A missing field has no items. */
+  items(value: any, at: number): ReadonlyArray<unknown> {
+    if (value === undefined) return []
+    if (value?.[Symbol.iterator] === undefined) throw new TypeError(`${this.#sites[at].text} is not a list or a set`)
+    return [...value]
+  }
+
+  /** A `new Set` without equal members. */
+  set(items: Iterable<unknown> = []): ReadonlySet<unknown> {
+    const all = [...items]
+    return new Set(all.filter((item, at) => !all.slice(0, at).some((other) => this.#isEqual(item, other))))
+  }
+
+  /** @param parameters - for each parameter that is taken apart, the sites of its fields. */
+  callback(body: Function, parameters: ReadonlyArray<{ readonly [field: string]: number } | null>): Function {
+    const argument = (value: unknown, index: number): unknown => {
+      const sites = parameters[index]
+      if (!sites) return value
+      const read = (key: string): unknown => this.value(this.field(this.readings(value), key, sites[key]))
+      return Object.fromEntries(Object.keys(sites).map((key) => [key, read(key)]))
+    }
+    return (...args: ReadonlyArray<unknown>) => body(...args.map(argument))
+  }
+
+  get unmatched(): ReadonlyArray<Unmatched> {
+    return this.#sites.flatMap(({ text, unmatched }) =>
+      isObject(unmatched) ? [{ name: text, wanted: unmatched.wanted, seen: [...unmatched.seen] }] : []
+    )
+  }
+
+  /** Whether some field or item has been missing in every state in which it has been read. */
+  get hasGaps(): boolean {
+    return this.#sites.some(({ missing }) => isObject(missing))
+  }
+
+  /** The first field that was missing in every state in which it has been read. An index may be out of range. */
+  get missing(): MissingField | undefined {
+    for (const { missing, text } of this.#sites) {
+      if (!isObject(missing) || /^-?\d/.test(missing.name)) continue
+      const { name, others } = missing
+      return { path: text === "" ? name : `${text}.${name}`, name, others: [...others] }
+    }
+    return undefined
+  }
+
+  /** Remembers the values of an operand, until it has the one that is wanted. */
+  #record(site: Site, operand: Readings, wanted: string, isMatch: boolean): void {
+    if (isMatch) site.unmatched = "matched"
+    if (site.unmatched === "matched" || operand.length === 0) return
+    site.unmatched ??= { wanted, seen: new Set() }
+    const { seen } = site.unmatched
+    if (seen.size < MAX_SEEN) seen.add(labelOf(operand.findLast((reading) => !this.#isRow(reading))))
+  }
+
+  #isRow(value: unknown): value is Row {
+    return isObject(value) && !isView(value) && value instanceof Row
+  }
+
+  /** A process stands for its name, as in `status[p]`. */
+  #nameOf(value: unknown): unknown {
+    return this.readings(value).find((reading) => this.#isRow(reading))?.name ?? value
+  }
+
+  #isEqual(one: unknown, other: unknown): boolean {
+    return this.equals(this.readings(one), this.readings(other))
+  }
+
+  /** Whether two readings are the same value, or one is the text of the other. */
+  #isAlike(left: unknown, right: unknown): boolean {
+    const [one, other] = [left, right].map((value) => this.#isRow(value) ? value.name : value)
+    if (one === other) return true
+    if (isSet(one) || isSet(other)) {
+      if (!isSet(one) && !Array.isArray(one)) return one === labelOf(other)
+      if (!isSet(other) && !Array.isArray(other)) return other === labelOf(one)
+      const [ones, others] = [[...one], [...other]]
+      const isWithin = (some: Readings, all: Readings) => some.every((a) => all.some((b) => this.#isEqual(a, b)))
+      return ones.length === others.length && isWithin(ones, others) && isWithin(others, ones)
+    }
+    if (Array.isArray(one) && Array.isArray(other)) {
+      return one.length === other.length && one.every((item, at) => this.#isEqual(item, other[at]))
+    }
+    if (isRecord(one) && isRecord(other)) {
+      const keys = Object.keys(one)
+      return keys.length === Object.keys(other).length &&
+        keys.every((key) => Object.hasOwn(other, key) && this.#isEqual(one[key], other[key]))
+    }
+    return isShownAs(one, other) || isShownAs(other, one) || isSameValue(one, other)
+  }
+}
