@@ -26,12 +26,12 @@ const BURSTS = 0.35
 /**
  * The probability that a guided walk without bursts continues an earlier walk, instead of starting in an initial state.
  */
-const CONTINUED = 0.7
+export const CONTINUED = 0.7
 /**
  * `NoveltyArchive` measures the distance from the initial state in bursts. A swarm walk has no bursts, so this many of
  * its steps count as one burst.
  */
-const STEPS_PER_BURST = 4
+export const STEPS_PER_BURST = 4
 
 /** The first steps of an earlier walk. */
 interface Prefix {

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
@@ -22,10 +23,10 @@ type Domains = ReadonlyArray<readonly [parameter: string, values: ReadonlyArray<
 const LARGE = 2 ** 13
 /** Packing an initial state takes about as long as binding this many combinations. */
 const BINDINGS_PER_STATE = 8
-/** An action is *wide* if it has more combinations than this. Binding them takes seconds, and slows every step down. */
-const WIDE = 2 ** 16
+/** An action is *wide* if its fixed domains have more combinations than this. A guided walk ranks each at every step. */
+export const WIDE = 2 ** 9
 /** A sample of a wide action has at most this many combinations. */
-const SAMPLE = 2 ** 9
+const SAMPLE = 2 ** 8
 
 /**
  * A choice selects a step by its lowest 32 bits. The bits above them may hold a *hint*: 2 more than the index of the
@@ -42,8 +43,8 @@ export class Narrowing {
   readonly whole: AnyModel
   /** The cost of compiling the whole model, in bindings. */
   readonly size: number
-  /** The names of the wide actions. */
-  readonly wide: Array<string> = []
+  /** The fixed domains of the wide actions. These have no dependent parameter, which a sample could leave empty. */
+  readonly wide = new Map<string, Domains>()
   /** The domains of the actions that have neither `each` nor a dependent parameter. */
   readonly #domains = new Map<string, Domains>()
 
@@ -53,14 +54,16 @@ export class Narrowing {
     const isPlain = model.processes === undefined
     this.size = isPlain ? BINDINGS_PER_STATE * model.initial.length : 0
     for (const [name, { parameters }] of isPlain ? Object.entries(model.actions) : []) {
-      const domains = Object.entries(parameters)
+      if (!Object.values(parameters).every(isParameter)) continue
+      const domains = Object.entries(parameters).filter(([, domain]) => !isEach(domain))
         .map(([key, domain]) => [key, valuesOf(domain, `parameter ${key} of action ${name}`)] as const)
       const size = product(sizesOf(domains))
       // An action with too many combinations stays whole, so that the compiler rejects it.
       if (size === 0 || size > MAX_BINDINGS) continue
+      if (size > WIDE) this.wide.set(name, domains)
+      if (Object.values(parameters).some(isEach)) continue
       this.#domains.set(name, domains)
       this.size += size
-      if (size > WIDE) this.wide.push(name)
     }
   }
 
@@ -75,14 +78,19 @@ export class Narrowing {
 
   /** The model that is narrowed to these steps. */
   toSteps(steps: ReadonlyArray<Step>): AnyModel {
-    return this.#narrowed(this.#domains.keys(), (name, domains) => {
+    const narrowed = this.#narrowed(this.#domains, (name, domains) => {
       const taken = steps.filter((step) => step.name === name).map(({ parameters }) => parameters)
       return domains
         .map(([key, values]) => [key, values.filter((one) => taken.some((args) => isSameValue(one, args[key])))])
     })
+    const properties = Object.entries(narrowed.properties).filter(([, { about }]) => about !== "ends")
+    return { ...narrowed, properties: Object.fromEntries(properties) }
   }
 
-  /** The model in which each wide action keeps a random part of its largest domains. Equal domains share values. */
+  /**
+   * The model in which each wide action keeps a random part of its largest domains. Equal domains share values. It keeps
+   * the deadlock properties, but a violation of those is only a suspicion.
+   */
   toSample(seed: number): AnyModel {
     return this.#narrowed(this.wide, (_, domains) => {
       const sizes = sizesOf(domains)
@@ -128,12 +136,12 @@ export class Narrowing {
     }).find(({ name, parameters }) => surestChoice(hashOf(name, parameters)) === choice % HINT)
   }
 
-  #narrowed(names: Iterable<string>, narrow: (name: string, domains: Domains) => Domains): AnyModel {
+  #narrowed(all: ReadonlyMap<string, Domains>, narrow: (name: string, domains: Domains) => Domains): AnyModel {
     const actions = { ...this.whole.actions }
-    for (const name of names) {
-      actions[name] = { ...actions[name], parameters: Object.fromEntries(narrow(name, this.#domains.get(name)!)) }
+    for (const [name, domains] of all) {
+      const parameters = { ...actions[name].parameters, ...Object.fromEntries(narrow(name, domains)) }
+      actions[name] = { ...actions[name], parameters }
     }
-    const properties = Object.entries(this.whole.properties).filter(([, { about }]) => about !== "ends")
-    return { ...this.whole, actions, properties: Object.fromEntries(properties) }
+    return { ...this.whole, actions }
   }
 }

@@ -1,14 +1,14 @@
 /**
  * The default fuzzer of a plain model, in which two kinds of walks take turns.
  *
- * The requested walks are guided (`fuzzer.ts`). They rank every action instance at each step, and so alone find a step
+ * The requested walks are guided (`fuzzer.ts`). They rank every action instance at each step, and so find a step
  * whose guard accepts few arguments. The *extra* walks are direct (`drawing-scheduler.ts`). They are much faster where
  * the combinations of arguments are many. They only propose violations: the compiled model repeats the walk, and
  * decides.
  *
  * The turns depend on counted work instead of a clock, so a seed repeats them. The guided walks are those of `swarm`,
  * unless the model has a wide action (`narrowing.ts`). The requested walks then alternate between direct walks of the
- * whole model and guided walks of a sample, for as long as random arguments often enable each wide action.
+ * whole model (`scanning-scheduler.ts`) and guided walks of a sample, if direct walks can check all its properties.
  *
  * @module
  */
@@ -19,8 +19,8 @@ import { Fuzzer } from "./fuzzer.ts"
 import type { Narrowing } from "./narrowing.ts"
 import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
+import { type Prefix, ScanningScheduler } from "./scanning-scheduler.ts"
 import { type FuzzedWalk, replayed } from "./system-fuzzer.ts"
-import { isAboutProgress } from "./walk.ts"
 import type { WalkerOptions } from "./walker.ts"
 
 /** The approximate times of the parts of walks, in microseconds. */
@@ -38,8 +38,6 @@ const HEAD_START = 250_000
 const MAX_ADVANCE = 2 ** 17
 /** The assumed work of a guided walk, until one has been made. */
 const FIRST_GUESS = 200
-/** A wide action is sampled only while direct walks take this share of its uniformly drawn steps. */
-const MIN_TAKEN = 0.1
 
 type IsOpen = (property: string) => boolean
 
@@ -55,6 +53,7 @@ export class PlainFuzzer {
   readonly #horizon: number
   readonly #onCall: WalkerOptions["onCall"]
   #scheduler: DrawingScheduler | undefined
+  #scanning: ScanningScheduler | undefined
   /** The model of the guided walks, once they have started. */
   #guidedModel: AnyModel | undefined
   /** Cleared if direct walks can find nothing, or the compiled model has refuted one. */
@@ -75,7 +74,7 @@ export class PlainFuzzer {
     this.#horizon = Math.min(requested, HORIZON)
     this.#onCall = onCall
     this.#work.guided = COST.guided.binding * Math.min(narrowing.size, MAX_ADVANCE)
-    this.#draws = narrowing.wide.length > 0 ||
+    this.#draws = this.#maySample ||
       Object.values(whole.properties).some(({ about }) => about === "states" || about === "steps")
   }
 
@@ -108,7 +107,7 @@ export class PlainFuzzer {
     const before = this.#directWork
     const seeks = (property: string): boolean =>
       isOpen(property) && this.#narrowing.whole.properties[property].sought === "counterexample"
-    const walk = this.#directWalk(draw(~seed, this.extraWalks++, 2 ** 32), depth, seeks)
+    const walk = this.#directWalk((drawing) => drawing.walk(draw(~seed, this.extraWalks++, 2 ** 32), depth), seeks)
     this.#work.extra += this.#directWork - before + COST.direct.step * (1 + walk.length)
     return walk
   }
@@ -119,9 +118,8 @@ export class PlainFuzzer {
    * @throws a ModelError.
    */
   walk(seed: number, depth: number, isOpen: IsOpen): FuzzedWalk {
-    if (!this.#maySample) this.#guidedModel = this.#narrowing.whole
-    this.#guidedModel ??= this.#narrowing.toSample(seed)
-    if (this.#made++ % 2 === 1 && this.isSampled) return this.#directWalk(seed, depth, isOpen)
+    this.#guidedModel ??= this.#maySample ? this.#narrowing.toSample(seed) : this.#narrowing.whole
+    if (this.#made++ % 2 === 1 && this.isSampled) return this.#scanningWalk(seed, depth, isOpen)
     const walker = this.#walkers.next(this.#guidedModel)
     const { ranked, userCalls } = walker
     const { length } = walker.transitions.instances
@@ -133,7 +131,11 @@ export class PlainFuzzer {
     this.#work.steady += steady
     this.#work.guided += steady + call * (walker.userCalls - userCalls) +
       binding * (walker.transitions.instances.length - bound)
-    return walk
+    if (!this.isSampled || walk.violation?.kind !== "deadlockFree") return walk
+    // The sample may lack the way out of this state. A direct walk confirms the deadlock, or continues.
+    const { start, taken } = walker.lastPath
+    const path = taken.map((instance) => walker.transitions.instances[instance].call.callee)
+    return this.#scanningWalk(seed, depth, isOpen, { start, path, steps: path.length })
   }
 
   get #directWork(): number {
@@ -141,22 +143,24 @@ export class PlainFuzzer {
     return call * (this.direct?.userCalls ?? 0) + scannedElement * (this.direct?.state.scanned ?? 0)
   }
 
-  /** Whether direct walks can stand in for the combinations that a sample lacks. Neither can find a deadlock. */
+  /** Whether the model has a wide action, and direct walks can stand in for the combinations that a sample lacks. */
   get #maySample(): boolean {
-    const { whole, wide } = this.#narrowing
-    const isOftenTaken = (action: string): boolean => {
-      const { drawn = 0, taken = 0 } = this.#scheduler?.tallies.get(action) ?? {}
-      return taken >= MIN_TAKEN * drawn
-    }
-    return this.#draws && wide.length > 0 && isCheckedDirectly(whole) && !isAboutProgress(whole) &&
-      wide.every(isOftenTaken)
+    return this.#narrowing.wide.size > 0 && isCheckedDirectly(this.#narrowing.whole)
+  }
+
+  #scanningWalk(seed: number, depth: number, isOpen: IsOpen, prefix?: Prefix): FuzzedWalk {
+    const { size, whole } = this.#narrowing
+    return this.#directWalk(
+      (drawing) => (this.#scanning ??= new ScanningScheduler(whole, drawing, size)).walk(seed, depth, prefix),
+      isOpen,
+    )
   }
 
   /** Makes a direct walk, which the compiled model repeats if it appears to decide a property that is sought. */
-  #directWalk(seed: number, depth: number, seeks: IsOpen): FuzzedWalk {
+  #directWalk(make: (drawing: DrawingScheduler) => void, seeks: IsOpen): FuzzedWalk {
     const scheduler = this.#scheduler ??= new DrawingScheduler(this.#narrowing.whole, this.#onCall)
     try {
-      scheduler.walk(seed, depth)
+      make(scheduler)
     } catch {
       // The compiled model throws this error again, as a ModelError with a trace, unless it finds a violation earlier
       // on the path. Only the whole model knows the number of an invalid initial state.
@@ -168,15 +172,16 @@ export class PlainFuzzer {
     if (!isViolated && !reached.values().some(seeks)) {
       return { length: path.length, reached, violation: undefined, isDirect: true }
     }
-    const walk = this.#confirm(scheduler, false)
+    // A narrowed model cannot decide a deadlock.
+    const walk = this.#confirm(scheduler, isViolated && this.#narrowing.whole.properties[violated].about === "ends")
     const isRefuted = isViolated ? walk.violation === undefined : !walk.reached.values().some(seeks)
     if (isRefuted) this.#stopDrawing()
     return walk
   }
 
   #confirm({ direct: { path }, start }: DrawingScheduler, needsWhole: boolean): FuzzedWalk {
-    const { whole } = this.#narrowing
-    if (needsWhole || this.#walkers.model === whole) {
+    const { isLarge, whole } = this.#narrowing
+    if (needsWhole || !isLarge || this.#walkers.model === whole) {
       const walker = this.#walkers.next(whole)
       return replayed(walker, walker.seedFor(start), path)
     }

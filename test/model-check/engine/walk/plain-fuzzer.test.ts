@@ -3,9 +3,10 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { DrawingScheduler } from "../../../../model-check/engine/walk/drawing-scheduler.ts"
+import { ScanningScheduler } from "../../../../model-check/engine/walk/scanning-scheduler.ts"
 import { replayed } from "../../../../model-check/engine/walk/system-fuzzer.ts"
 import { Walker } from "../../../../model-check/engine/walk/walker.ts"
-import { type AnyModel, append, list, range, record, set, variables } from "../../../../src/index.ts"
+import { type AnyModel, append, fault, list, range, record, set, variables } from "../../../../src/index.ts"
 import { erc20 } from "../../../bench/erc20.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { reaching } from "../../../support/reaching.ts"
@@ -38,7 +39,7 @@ const square = (
     },
     properties,
   })
-const [LARGE, WIDE] = [91, 257]
+const [MIDDLING, LARGE, WIDE] = [40, 91, 257]
 /** Less than the bindings of a large model need. */
 const LITTLE_MEMORY = 5_000_000
 
@@ -98,19 +99,94 @@ describe("a wide action", () => {
     expect(report.peakMemoryBytes).toBeLessThan(LITTLE_MEMORY)
   })
 
-  slow("is bound to find a deadlock", () => {
-    const stuck = square(WIDE, (n) => n < 2 && n + 1, { live: deadlockFree() })
-    expect(fuzzed(stuck, { walks: 4 }).verdict).toBe("violated")
+  it.each([MIDDLING, WIDE])("of %i squared combinations is not bound to rule out a deadlock", (side) => {
+    const toggling = square(side, (n, x) => n < 2 && (x > 1 ? 1 - n : 2), { live: deadlockFree((s) => s.n === 2) })
+    const report = fuzzed(toggling)
+    expect(report).toMatchObject({ verdict: "incomplete", walks: 50 })
+    expect(report.userCalls).toBeLessThan(2 * side ** 2 + 10_000)
+    expect(JSON.stringify(report.remarks)).toMatch(/sample of the arguments of put/)
   })
 
-  slow("is bound if its guard accepts few combinations", () => {
+  it("is sampled beside a parameter that ranges over a set", () => {
+    const reading = model({
+      name: "reading",
+      initial,
+      actions: {
+        read: action({ item: each(["inbox", "a"]), x: range(1, 2_000) }, (_, { item, x }) => ({ n: item + x })),
+      },
+      properties: { any: always(() => true) },
+    })
+    expect(JSON.stringify(fuzzed(reading).remarks)).toMatch(/sample of the arguments of read/)
+  })
+
+  it("is not scanned while the set over which it ranges is empty", () => {
+    const waiting = model({
+      name: "waiting",
+      initial: { ...initial, inbox: () => [] },
+      actions: {
+        read: action({ x: range(1, 2_000), item: each(["inbox", "a"]) }, (_, { item, x }) => ({ n: item + x })),
+        tick: action((s) => ({ n: s.n + 1 })),
+      },
+    })
+    const drawing = new DrawingScheduler(waiting)
+    new ScanningScheduler(waiting, drawing, 0).walk(0, 20)
+    expect([drawing.direct.path.length, drawing.actions.get("read")?.tried]).toEqual([20, 0])
+  })
+
+  it("is no deadlock if one combination leaves each state, and is scanned once per state", () => {
+    const next = (n: number, x: number, y: number) => x === 7 && y === n + 1 && (n + 1) % 3
+    const { generated, remarks, userCalls, verdict } = fuzzed(square(MIDDLING, next, { live: deadlockFree() }))
+    expect(verdict).toBe("incomplete")
+    expect(generated).toBeGreaterThan(400)
+    expect(userCalls).toBeLessThan(6 * MIDDLING ** 2)
+    expect(JSON.stringify(remarks)).toMatch(/sample of the arguments of put/)
+  })
+
+  it.each([
+    ["no combination is enabled", (n: number) => n < 2 && n + 1],
+    ["no combination changes the state", (n: number) => Math.min(2, n + 1)],
+    ["only rare steps lead there", (n: number, x: number, y: number) => n < 2 && x === 7 && y === n + 1 && n + 1],
+  ])("has a deadlock that replays if %s", (_, next) => {
+    const stuck = square(MIDDLING, next, { live: deadlockFree() })
+    const [found] = fuzzed(stuck).properties
+    expect([found.verdict, found.trace?.steps.length]).toEqual(["violated", 3])
+    expect(fuzzed(stuck, { replay: found.replay! }).properties[0].trace).toEqual(found.trace)
+  })
+
+  it.each([["stuck", "violated"], ["allowed", "incomplete"]] as const)(
+    "leads by a rare step to a state that only a fault can leave: with faults %s, that is %s",
+    (faults, verdict) => {
+      const rare = square(MIDDLING, (n, x, y) => n === 0 && x === 7 && y === 9 && 1, {
+        live: deadlockFree(undefined, { faults }),
+      })
+      const actions = { ...rare.actions, reset: fault(action(() => ({ n: 0 }))) }
+      expect(fuzzed({ ...rare, actions }, { walks: 2, depth: 1_000 }).verdict).toBe(verdict)
+    },
+  )
+
+  it("takes a step whose guard accepts few combinations, while another action is enabled", () => {
     const rare = square(WIDE, (n, x, y) => x === 7 && y === n + 1 && n + 1, { low: always((s) => s.n < 2) })
-    expect(fuzzed(rare, { walks: 3 }).verdict).toBe("violated")
+    const actions = { ...rare.actions, note: action((s) => ({ log: s.log.length === 0 ? [1] : [] })) }
+    const { peakMemoryBytes, verdict } = fuzzed({ ...rare, actions })
+    expect(verdict).toBe("violated")
+    expect(peakMemoryBytes).toBeLessThan(LITTLE_MEMORY)
   })
 
-  slow("is bound if its guard accepts few combinations only in later states", () => {
+  it("takes a step whose guard accepts few combinations only in later states", () => {
     const next = (n: number, x: number, y: number) => (n === 0 || (x === 7 && y === n)) && n + 1
     expect(fuzzed(square(WIDE, next, { low: always((s) => s.n < 4) })).verdict).toBe("violated")
+  })
+
+  slow("finds a bug behind several particular arguments, by continuing earlier walks", () => {
+    const code = [5, 31, 17, 2, 23]
+    const lock = square(MIDDLING, (n, x) => x === code[n] ? n + 1 : 0, { isShut: always((s) => s.n < code.length) })
+    expect(fuzzed(lock, { walks: 10_000 }).verdict).toBe("violated")
+  })
+
+  slow("is not scanned in every state if its guard reads a counter", () => {
+    const closed = square(WIDE, (n) => n < 0 && n, { live: deadlockFree() })
+    const actions = { ...closed.actions, tick: action({ by: range(1, 99) }, (s, { by }) => ({ n: s.n + by })) }
+    expect(fuzzed({ ...closed, actions }).userCalls).toBeLessThan(50 * WIDE ** 2)
   })
 })
 
@@ -169,5 +245,26 @@ slow("a direct walk of a random model has the states and verdicts of the compile
       seen.violations += Number(violation !== undefined)
     }),
     reaching(200, { steps: 200, violations: 5 }, () => seen),
+  )
+})
+
+slow("a scanning walk of a random model finds the deadlocks of the compiled model, and no others", async () => {
+  const seen = { steps: 0, deadlocks: 0 }
+  const leniency = fc.constantFrom("stuck", "allowed")
+  await fc.assert(
+    fc.property(soundDescription, fc.record({ faults: leniency, stutters: leniency }), (description, options) => {
+      const model = { ...randomModel(description), properties: { live: deadlockFree(undefined, options) } }
+      const [drawing, walker] = [new DrawingScheduler(model), new Walker(model)]
+      const scanning = new ScanningScheduler(model, drawing, 0)
+      for (let seed = 0; seed < 10; seed++) {
+        scanning.walk(seed, 10)
+        const { path, violated } = drawing.direct
+        const { length, violation } = replayed(walker, walker.seedFor(drawing.start), path)
+        expect([length, violation?.property]).toEqual([path.length, violated])
+        seen.steps += length
+        seen.deadlocks += Number(violated !== undefined)
+      }
+    }),
+    reaching(100, { steps: 200, deadlocks: 20 }, () => seen),
   )
 })
