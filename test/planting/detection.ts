@@ -30,7 +30,8 @@ export const hasCounterexample = (whole: AnyModel, { expected, maxStates }: Prel
   const model = withoutProperties(whole, witnesses)
   const options = optionsFor(expected, { ...maxStates !== undefined && { maxStates } })
   if (isFuzzed(expected)) return failsWalk(model, options)
-  return Effect.runSync(check(model, { ...options, showsTraces: () => false })).verdict === "violated"
+  return Effect.runSync(check(model, { ...options, showsTraces: () => false, showsWitnesses: false })).verdict ===
+    "violated"
 }
 
 /** Whether a configuration reports a bug. Only a violated property counts: no error, limit or missing witness does. */

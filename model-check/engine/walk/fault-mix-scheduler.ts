@@ -14,7 +14,7 @@ import { draw, type Random } from "./random.ts"
 import { hashOf } from "./rendezvous.ts"
 
 /** A model may have an action with this name that ends all faults. The fair suffix takes it first. */
-const STABILIZE = "stabilize"
+export const STABILIZE = "stabilize"
 /** The actions that end a fault. */
 export const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
 /**

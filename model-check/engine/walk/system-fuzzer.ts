@@ -15,7 +15,7 @@ import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
 import { type DirectStep, DirectWalker, isCheckedDirectly } from "./direct-walker.ts"
-import { FaultMixScheduler } from "./fault-mix-scheduler.ts"
+import { FaultMixScheduler, STABILIZE } from "./fault-mix-scheduler.ts"
 import { randomFaultMix } from "./fault-mix.ts"
 import { Random } from "./random.ts"
 import { hashOf } from "./rendezvous.ts"
@@ -38,8 +38,8 @@ const SHRINK_EFFORT = 100_000
 /** The result of a walk. */
 export interface FuzzedWalk extends Pick<Walk, "length" | "reached" | "violation"> {
   /**
-   * Set if the walk ran only on plain values. It found no violation and no new witness, so it was not replayed on the
-   * compiled model.
+   * Set if the walk ran only on plain values. It found no violation and no witness that needs a trace, so it was not
+   * replayed on the compiled model.
    */
   readonly isDirect?: true
 }
@@ -55,6 +55,11 @@ interface Options extends Pick<WalkerOptions, "onCall"> {
    * just because direct walks cannot run it faithfully.
    */
   readonly isLenient?: boolean
+  /**
+   * Whether the model needs no audit, and its witnesses no trace. Only violations are then replayed, which saves much of
+   * a short run: each step is new to the compiled model, and costs ten direct steps.
+   */
+  readonly isTrusted?: boolean
 }
 
 /** Repeats the steps of a direct walk on the compiled model, as far as they are possible there. */
@@ -72,6 +77,7 @@ export class SystemFuzzer {
   readonly #name: string
   readonly #checksAll: boolean
   readonly #isLenient: boolean
+  readonly #isTrusted: boolean
   readonly #faultyShare: number
   readonly #roundShares: ReadonlyArray<number>
   readonly #walkers: RenewingWalker
@@ -84,12 +90,14 @@ export class SystemFuzzer {
   constructor(
     model: AnyModel,
     walkers: RenewingWalker,
-    { faultyShare = FAULTY_SHARE, isLenient = false, onCall, scheduler }: Options = {},
+    { faultyShare = FAULTY_SHARE, isLenient = false, isTrusted = false, onCall, scheduler }: Options = {},
   ) {
     this.direct = new DirectWalker(model, onCall)
     this.#name = model.name
     this.#checksAll = isCheckedDirectly(model)
     this.#isLenient = isLenient
+    // A replay also finds a deadlock that the direct walk has left by a fault, unless the model can always stabilize.
+    this.#isTrusted = isTrusted && (!isAboutProgress(model) || STABILIZE in model.actions)
     this.#faultyShare = faultyShare
     this.#roundShares = ROUND_SHARES[isAboutProgress(model) ? "progress" : "safety"]
     this.#walkers = walkers
@@ -104,11 +112,12 @@ export class SystemFuzzer {
    * @throws a ModelError.
    */
   walk(seed: number, depth: number, isOpen: (property: string) => boolean): FuzzedWalk {
-    // The first walk is always replayed, because only the compiled model audits the purity of functions.
+    // The first walk is replayed, because only the compiled model audits the purity of functions.
     const isFirst = this.#last === undefined
     this.#propose(seed, depth)
     const { path, reached, violated } = this.direct
-    if (this.#checksAll && !isFirst && violated === undefined && !reached.values().some(isOpen)) {
+    const needsReplay = !this.#isTrusted && (isFirst || reached.values().some(isOpen))
+    if (this.#checksAll && violated === undefined && !needsReplay) {
       return { length: path.length, reached, violation: undefined, isDirect: true }
     }
     return this.#confirm(seed)

@@ -20,6 +20,7 @@ interface Scenario {
   readonly interrupt?: number | undefined
   /** The position of a counterexample that ends the run. All other checks then run forever. */
   readonly refuted?: number
+  readonly isLong?: boolean
   /** The fault injected when the second worker loads. */
   readonly second?: "throws" | "differs" | "edited"
 }
@@ -33,7 +34,8 @@ const violationAt = (position: number) => {
   return { configuration: String(position), expected: { verdict: "holds" }, report } as unknown as Result["outcome"]
 }
 
-const simulate = async ({ interrupt, kinds, refuted, schedule = [0], second, seconds = 0, workers }: Scenario) => {
+const simulate = async (scenario: Scenario) => {
+  const { interrupt, isLong = false, kinds, refuted, schedule = [0], second, seconds = 0, workers } = scenario
   const lines: Array<string> = []
   const seen = { started: 0, concurrent: 0, repeated: 0, threads: [] as Array<number> }
   /** The workers that hold memory, each with its next step. */
@@ -52,7 +54,7 @@ const simulate = async ({ interrupt, kinds, refuted, schedule = [0], second, sec
       if (problem === "throws") yield { _tag: "Ended", status: 2, files: [] }
       const names = kinds.map((_, position) => `${problem === "differs" ? "other" : "suite"}/${position}`)
       const files = new Map([["model.ts", problem === "edited" ? "new" : "old"]])
-      yield { _tag: "Chosen", names, leftOut: [], whole: [], files, endsAtViolation: refuted !== undefined }
+      yield { _tag: "Chosen", names, leftOut: [], whole: [], files, isLong, endsAtViolation: refuted !== undefined }
       while (!inbox.includes("stop")) {
         yield { _tag: "Idle" }
         while (inbox.length === 0) yield undefined
@@ -175,6 +177,12 @@ it("scales the number of workers with the length of the run", async () => {
   const workersFor = (seconds: number) =>
     simulate({ kinds: twenty, workers: DEFAULT, seconds }).then(({ started }) => started)
   expect([await workersFor(0.3), await workersFor(0.8), await workersFor(10)]).toEqual([1, 2, 4])
+})
+
+it("starts a second worker immediately if the run is known to be long, and there is a core for it", async () => {
+  const started = async (max: number) =>
+    (await simulate({ kinds: twenty, workers: { ...DEFAULT, max }, isLong: true })).started
+  expect([await started(1), await started(4)]).toEqual([1, 2])
 })
 
 it("gives a large search the cores that no other configuration needs", async () => {

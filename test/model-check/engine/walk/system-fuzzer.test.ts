@@ -7,6 +7,7 @@ import { SystemFuzzer } from "../../../../model-check/engine/walk/system-fuzzer.
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { type AnyModel, machine, named, system, unordered, variant } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
+import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
@@ -92,6 +93,16 @@ describe("the scheduler profiles", () => {
     const [first, second] = [0, 1].map(() => Effect.runSync(fuzz(witnessed, { depth: 120 })).properties)
     expect(first?.map(({ reachedBy }) => reachedBy)).toEqual([20, expect.toSatisfy((n: number) => n > 0 && n < 20)])
     expect(second).toEqual(first)
+  })
+
+  it("makes the same walks of a shipped model without replaying them, if nobody sees the witnesses", () => {
+    const own = model({ grows: reachable((s) => s.state["p"].n === 2), small: always((s) => s.state["p"].n < 99) })
+    const [shown, unseen] = [true, false]
+      .map((showsWitnesses) => Effect.runSync(fuzz(orderIndependent(own), { showsWitnesses })))
+    const { name, kind, reachedBy, verdict } = shown.properties[0]
+    expect(unseen.properties).toEqual([{ name, kind, reachedBy, verdict }, shown.properties[1]])
+    expect(unseen.generated).toBe(shown.generated)
+    expect(Effect.runSync(fuzz(own, { showsWitnesses: false })).properties).toEqual(shown.properties)
   })
 
   const acting = (run: (s: AnyState) => unknown) =>
