@@ -14,7 +14,16 @@ import type { Progress } from "./search/progress.ts"
  * little beyond the plain schedule, so it cannot tell that a fault is impossible.
  */
 const isUntried = ({ bound, offered, session: { settings } }: Progress, fault: typeof FAULTS[number]): boolean =>
-  offered.has(fault) || (settings.search !== "random" && !bound)
+  // A failover is offered from the first step on.
+  offered.has(fault) || (settings.search !== "random" && !bound && fault !== "failover")
+
+const NEEDS_DATE = "It needs a process, node or handler that reads the date."
+
+const NEEDS: { readonly [Fault in typeof FAULTS[number]]?: string } = {
+  failover: "It needs a Redis server of world.server or world.redis.",
+  skew: NEEDS_DATE,
+  jump: NEEDS_DATE,
+}
 
 const unusedBudgets = (progress: Progress, limit: string | undefined): ReadonlyArray<SimulationWarning> => {
   const { faults, session: { settings } } = progress
@@ -22,8 +31,8 @@ const unusedBudgets = (progress: Progress, limit: string | undefined): ReadonlyA
     const isEarly = limit !== undefined && isUntried(progress, target)
     const remedy = isEarly
       ? "The search may need a higher limit to reach it."
-      : "It spares reliable processes, and needs a call or a timer to act on. If none applies, pass " +
-        `{ faults: { ${target}: 0 } }.`
+      : `${NEEDS[target] ?? "It spares reliable processes, and needs a call or a timer to act on."} If none applies, ` +
+        `pass { faults: { ${target}: 0 } }.`
     const message = `the fault of faults.${target} happened in no execution. ${remedy}`
     return { kind: "unusedBudget", target, message, ...!isEarly && { prevents: "pass" } }
   })

@@ -28,7 +28,9 @@ it.each(stored.filter(({ search }) => search !== undefined && search !== "recurs
   async ({ replay, search, seed }) => {
     const found = await searches[search](touchstone, { seed })
     const replayed = await searches[search](touchstone, { replay })
-    expect(replayed).toMatchObject({ verdict: "violated", replay: found.replay })
+    expect(replayed).toMatchObject({ verdict: "violated", replay })
+    // Only the format of the token is newer.
+    expect(found.replay).toBe(replay!.replace(/\b11(::\w+:)/, "12$1:"))
     expect(replayed.report).not.toContain("a new search")
   },
 )

@@ -1,5 +1,5 @@
 /**
- * The search of the kits whose subjects are clients of a store that never crashes.
+ * The search of the kits whose subjects are clients of a store.
  *
  * Small fixed workloads are searched exhaustively as far as the budget allows, and then randomly. After them fast-check
  * generates further workloads, and shrinks one that fails. An execution has at most two faults.
@@ -12,6 +12,7 @@ import { loadFastCheck } from "../../simulation/search/fast-check.ts"
 import { runProperty } from "../../simulation/search/property-runner.ts"
 import { type Kit, KitRun, type KitScenario, type WorkloadLabel } from "./kit.ts"
 import type { KitFault, KitSettings } from "./options.ts"
+import { isClockFault } from "./requested-faults.ts"
 import type { KitResult } from "./result.ts"
 import type { Sharing, StoreConnector } from "./store-connector.ts"
 import { StoreControls } from "./store-controls.ts"
@@ -41,6 +42,8 @@ interface ClientKit<Case extends string, Plan> extends Kit<Case> {
   readonly connector: StoreConnector
   /** The simplest first. Replay tokens refer to them by position, so add new ones at the end. */
   readonly fixed: ReadonlyArray<Workload<Plan>>
+  /** The workloads for the faults that a test can ask for. Those that apply run early, on top of the budget. */
+  readonly onRequest?: ReadonlyArray<Workload<Plan>>
   readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Plan>
   /** Costly workloads for which the other searches have shown a need. They run last, each with this many steps. */
   readonly followUps?: (steps: number) => ReadonlyArray<Workload<Plan>>
@@ -63,6 +66,9 @@ const MAX_SHARES = 16
 
 /** The steps for all generated workloads, for each of them, and for shrinking one. */
 const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
+
+/** Multiplies the weights of the workloads for a requested fault. They are few, and that fault is the test's point. */
+const REQUESTED_WEIGHT = 3
 
 /** The steps for each follow-up workload. One long execution may use them all. */
 const FOLLOW_UP_STEPS = 100_000
@@ -132,18 +138,23 @@ const searchWorkloads = async <Plan>(
   const search = (workload: Workload<Plan>, steps: number, options: SimulationOptions): Promise<SimulationResult> => {
     const budgets: { [Fault in KitFault]?: number } = {}
     for (const fault of faultsOf(workload)) budgets[fault] = (budgets[fault] ?? 0) + 1
+    const maxSkew = faultsOf(workload).some(isClockFault) ? kit.requested?.maxSkew : undefined
     return run.search(kit.scenario(workload.plan), {
       ...options,
-      faults: { maxDelay: kit.maxDelay, ...budgets },
+      faults: { maxDelay: kit.maxDelay, ...budgets, ...maxSkew && { maxSkew } },
       maxTotalSteps: Math.max(1, Math.ceil(steps)),
     }, label(workload).id)
   }
-  const isTolerated = (fault: KitFault): boolean => kit.faults.includes(fault) && !without.includes(fault)
+  const kinds = [...kit.faults, ...kit.requested?.faults ?? []]
+  const isTolerated = (fault: KitFault): boolean => kinds.includes(fault) && !without.includes(fault)
   const applies = (workload: Workload<Plan>): boolean => faultsOf(workload).every(isTolerated)
   // `sharedClient` changes no other workload, and the first search has passed those.
   const isOnlyShared = strictFacts[0] === "sharedClient"
   const all = kit.fixed.filter(({ plan }) => !isOnlyShared || Object(plan).sharing === "client")
-  const fixed = all.filter(applies)
+  const requested = (isOnlyShared ? [] : kit.onRequest ?? []).filter(applies)
+    .map(({ weight = 1, ...workload }) => ({ ...workload, weight: REQUESTED_WEIGHT * weight, isExtra: true }))
+  // The simplest workload stays first, since it explains the mistakes of a test.
+  const fixed = all.filter(applies).toSpliced(1, 0, ...requested)
 
   const open = new Set(fixed)
   for (const [pass, [kind, budget]] of PASSES.entries()) {
@@ -166,7 +177,7 @@ const searchWorkloads = async <Plan>(
   const searched = `${fixed.length} fixed (${fixed.length - open.size} in all schedules)`
   if (isOnlyShared) return run.finish(success, searched)
 
-  const faults = [undefined, ...kit.faults, ZOMBIE_REQUEST].filter((fault = []) => [fault].flat().every(isTolerated))
+  const faults = [undefined, ...kinds, ZOMBIE_REQUEST].filter((fault = []) => [fault].flat().every(isTolerated))
   const workloads = fc.record({ plan: kit.generated(fc), fault: fc.constantFrom(...faults) })
   let failure: { readonly result: SimulationResult; readonly label: WorkloadLabel } | undefined
   let { executions } = run
@@ -207,17 +218,20 @@ const runWithControls = async <Case extends string, Plan>(
   const { expiry, name } = kit
   const controls = new StoreControls(name, kit.connector, kit.scenario(kit.fixed[0].plan))
   await controls.prepare()
+  kit.requested?.check(name)
   const { hasKnownClient, hasPostgres } = kit.connector
   const share = hasKnownClient ? REAL_SERVER_EFFORT[hasPostgres ? "postgres" : "redis"] : 1
   const limits = [...kit.limits ?? [], ...controls.limits]
   const fixedLimits = [
     ...kit.fixedLimits ?? [],
-    "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
+    kit.requested?.faults.length
+      ? "An execution has at most two faults."
+      : "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
     ...hasKnownClient ? [`On this server, the budget is ${100 * share} % of that in memory.`] : [],
   ]
   // The workloads in which callers share a client have no faults.
-  const faults = settings.strictFacts?.[0] === "sharedClient" ? [] : kit.faults
-  const run = new KitRun<string>({ ...kit, faults, limits, fixedLimits }, settings)
+  const faults = settings.strictFacts?.[0] === "sharedClient" && { faults: [], requested: undefined }
+  const run = new KitRun<string>({ ...kit, ...faults, limits, fixedLimits }, settings)
   const search = replayWorkload(kit, run).then((replayed) =>
     replayed ?? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })
   )

@@ -4,6 +4,7 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
+import { type Actor, currentActor } from "../../simulation/base/actor.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { World } from "../../simulation/index.ts"
@@ -11,6 +12,7 @@ import { described, type Outcome } from "../kit/outcome.ts"
 import type { WatchedCall } from "../kit/watchdog.ts"
 import type { LockMonitor, LockTerms } from "./lock-monitor.ts"
 import type { AcquireMethod, AnyLockSubject, LockClient } from "./lock-subject.ts"
+import { onClockOf } from "./scripted-faults.ts"
 
 /** The state that the callers of one execution share. */
 export interface LockContext {
@@ -47,6 +49,7 @@ export class LockCaller {
   readonly #context: LockContext
   readonly #client: LockClient<unknown>
   readonly #isShared: boolean
+  readonly #actor: Actor = currentActor()!
   #handle: unknown
   /** Whether `isHeld` has responded immediately, so that it can also be called within another client's step. */
   #isSynchronous = false
@@ -199,8 +202,9 @@ export class LockCaller {
    */
   readonly #hasSteppedDown = (): boolean => {
     const { detectsLoss, world } = this.#context
-    if (this.#isSynchronous) return this.#client.isHeld!(this.#handle) === false
-    return detectsLoss && world.faults.slice(this.#earlierFaults).some(({ target }) => target === this.id)
+    if (this.#isSynchronous) return onClockOf(this.#actor, true, () => this.#client.isHeld!(this.#handle)) === false
+    return detectsLoss &&
+      world.faults.slice(this.#earlierFaults).some(({ kind, target }) => target === this.id && kind !== "skew")
   }
 
   async #isHeld(): Promise<boolean> {

@@ -6,17 +6,19 @@
  */
 import { Effect } from "effect"
 import { setTimeout as sleep } from "node:timers/promises"
+import { type Actor, currentActor } from "../../simulation/base/actor.ts"
 import { isThenable } from "../../simulation/base/reflection.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
 import type { KitScenario } from "../kit/kit.ts"
+import { delayReplica, hasWrongClock } from "../kit/requested-faults.ts"
 import { addProbe, clientName } from "../kit/store-clients.ts"
 import type { StoreConnector } from "../kit/store-connector.ts"
 import { hasCrashed } from "../kit/watchdog.ts"
 import type { LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
 import { type LockPlan, OUTAGE, RECOVERY_LEASES } from "./lock-workloads.ts"
-import { addCrashingOwner, loseNextRequest, outage } from "./scripted-faults.ts"
+import { addCrashingOwner, loseNextRequest, onClockOf, outage } from "./scripted-faults.ts"
 
 const leads = (candidate: LockClient<unknown>): boolean => {
   const result = candidate.isHeld!(undefined)
@@ -29,14 +31,17 @@ export const electionScenario =
   (
     subject: AnyLockSubject,
     connector: StoreConnector,
-    { maxDelay, milliseconds, permits }: LockTerms,
-    { isAbandoned, isPartitioned, losesRenewal, resumesAtTakeover, scripts }: LockPlan,
+    { maxDelay, maxSkew, milliseconds, permits }: LockTerms,
+    { hasLag, isAbandoned, isPartitioned, losesRenewal, resumesAtTakeover, scripts }: LockPlan,
   ): KitScenario<"contention" | "success"> =>
   async (world, reach) => {
     const { store } = await connector.open(world, () => subject.store())
     const { agenda } = currentExecution()
-    const candidates = new Map<string, LockClient<unknown>>()
-    const campaign = (id: string): void => void candidates.set(id, createClient(subject, store, id))
+    if (hasLag) delayReplica()
+    const candidates = new Map<string, { readonly actor: Actor; readonly client: LockClient<unknown> }>()
+    const campaign = (id: string): void =>
+      void candidates.set(id, { actor: currentActor()!, client: createClient(subject, store, id) })
+    let watchedAt = -1
     let leaders: ReadonlyArray<string> = []
     /** When the current surplus of leaders began. */
     let surplusSince: number | undefined
@@ -44,7 +49,12 @@ export const electionScenario =
     world.invariant("mutualExclusion", () => {
       const live = [...candidates].filter(([id]) => !hasCrashed(world, id))
       const before = leaders
-      leaders = live.filter(([, candidate]) => leads(candidate)).map(([id]) => id)
+      // A jump at each of these readings would use up the budget, and one for a leader in each instant is enough.
+      const isNewInstant = watchedAt < agenda.now
+      watchedAt = agenda.now
+      leaders = live.filter(([id, { actor, client }]) =>
+        onClockOf(actor, isNewInstant && before.includes(id), () => leads(client))
+      ).map(([id]) => id)
       if (leaders.join() !== before.join()) world.note(`leader: ${leaders.join(", ") || "none"}`)
       if (resumesAtTakeover && leaders.some((id) => !before.includes(id))) agenda.endDelays()
       if (leaders.length > 0) reach("success")
@@ -83,7 +93,7 @@ export const electionScenario =
       if (candidates.keys().every((name) => hasCrashed(world, name))) campaign(id)
       // A leader that no longer renews its lease must not count.
       if (world.faults.length > 0) await sleep(maxDelay)
-      const limit = milliseconds(100 * RECOVERY_LEASES)
+      const limit = milliseconds(100 * RECOVERY_LEASES) + (hasWrongClock(world) ? maxSkew : 0)
       const isLed = await Promise.race([world.until(() => leaders.length > 0).then(() => true), sleep(limit, false)])
       if (!isLed) world.fail("progress", `the faults have ended, but no candidate leads within ${limit} ms`)
     })

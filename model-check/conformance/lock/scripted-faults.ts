@@ -5,7 +5,7 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { currentActor } from "../../simulation/base/actor.ts"
+import { type Actor, currentActor } from "../../simulation/base/actor.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
 import type { World } from "../../simulation/index.ts"
 import { hasCrashed } from "../kit/watchdog.ts"
@@ -22,12 +22,26 @@ export const outage = async (world: World, delay: number, duration: number): Pro
   world.note(`${actor.name} reaches the store again`)
 }
 
-/** Loses the next request of the current process. */
-export const loseNextRequest = (world: World): void => {
+/** Loses the next requests of the current process. */
+export const loseNextRequest = (world: World, count = 1): void => {
   const actor = currentActor()!
   currentExecution().injected("lost", actor.name)
-  world.note(`FAULT the next request of ${actor.name} is lost`)
-  actor.requestsToLose = 1
+  world.note(
+    `FAULT the next ${count === 1 ? "request" : `${count} requests`} of ${actor.name} ${
+      count === 1 ? "is" : "are"
+    } lost`,
+  )
+  actor.requestsToLose = count
+}
+
+/**
+ * Calls a synchronous method of a client outside its process, but on its clock.
+ *
+ * @param mayFail - whether that clock may go wrong during the call.
+ */
+export const onClockOf = <A>(actor: Actor, mayFail: boolean, call: () => A): A => {
+  const { clocks } = currentExecution()
+  return clocks === undefined ? call() : clocks.reading({ actor, mayFail }, call)
 }
 
 /** Adds the client `owner`, which crashes as soon as `acquire` resolves. Only a node can be crashed on demand. */

@@ -306,6 +306,7 @@ const runSaga = async (subject: SagaSubject<any, any>, settings: KitSettings): P
 export const checkSaga = async <Store extends object | string, Participant extends object = SagaParticipant>(
   subject: SagaSubject<Store, Participant>,
   options?: KitOptions,
+  ...extra: []
 ): Promise<KitResult> => {
   checkShape(`the subject of ${NAME}`, subject, {
     store: "function",
@@ -316,7 +317,7 @@ export const checkSaga = async <Store extends object | string, Participant exten
     ordered: "boolean?",
     remote: "object?",
   })
-  return withFactsOfToken(runSaga, subject, settingsOf(NAME, options))
+  return withFactsOfToken(runSaga, subject, settingsOf(NAME, options, extra))
 }
 
 /**
@@ -347,4 +348,5 @@ export const checkSaga = async <Store extends object | string, Participant exten
 export const assertSaga = <Store extends object | string, Participant extends object = SagaParticipant>(
   subject: SagaSubject<Store, Participant>,
   options?: KitOptions,
-): Promise<KitResult> => asserted(checkSaga(subject, options))
+  ...extra: []
+): Promise<KitResult> => asserted(checkSaga(subject, options, ...extra))

@@ -7,7 +7,18 @@ import { SequenceHash } from "../base/hash.ts"
 import type { Agenda, Choice } from "../scheduling/agenda.ts"
 import type { Population } from "../world/world.ts"
 
-const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7, prolong: 8 } as const
+const ACTIONS = {
+  run: 0,
+  late: 1,
+  lost: 2,
+  drop: 3,
+  pause: 4,
+  crash: 5,
+  advance: 6,
+  choose: 7,
+  prolong: 8,
+  failover: 9,
+} as const
 const KINDS = { start: 0, timer: 1, task: 2, request: 3, reply: 4, resume: 5, connection: 6 } as const
 
 /** Adds a step to the history of an actor. */

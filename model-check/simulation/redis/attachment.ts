@@ -12,7 +12,7 @@ import type { ClockObserver } from "./server.ts"
 const backends = new WeakMap<Network, Backend>()
 
 /** One teardown serves all clients of an execution, because none may be restored before all deadlines are released. */
-export const backendOf = (network: Network, remote: Actor): Backend => {
+export const backendOf = (network: Controller, remote: Actor): Backend => {
   if (backends.has(network)) return backends.get(network)!
   network.timeline.startAt("present")
   const backend = new Backend(network)

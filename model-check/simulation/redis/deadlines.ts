@@ -95,6 +95,10 @@ return content or "0"`,
   /** Returns 1 if the key or field exists. That makes the server expire it, if it is due. */
   exists: `${SELECTED}
 return field and redis.call("hexists", key, field) or redis.call("exists", key)`,
+  /** Replaces a key by a dump with a deadline, or deletes it if the dump is empty. */
+  revert: `${SELECTED}
+redis.call("del", key)
+if ARGV[4] ~= "" then redis.call("restore", key, ARGV[3], ARGV[4], "ABSTTL") end`,
   /** Puts a content back with a deadline, unless there is another. */
   restore: `${SELECTED}
 if not field then redis.pcall("restore", key, ARGV[3], ARGV[4], "ABSTTL")

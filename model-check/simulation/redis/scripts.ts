@@ -5,6 +5,8 @@
  * @module
  */
 import { createHash } from "node:crypto"
+import { shortened } from "../../report/text/string.ts"
+import { shown } from "../base/payload.ts"
 import { nameOf } from "./commands.ts"
 import type { Command } from "./driver.ts"
 
@@ -16,6 +18,10 @@ const loaded = new Map<string, string>()
 
 /** The SHA-1 digest, by which Redis names a script. */
 const digestOf = (source: string): string => createHash("sha1").update(source).digest("hex")
+
+const WIDTH = 160
+
+const word = (arg: string | Buffer): string => typeof arg === "string" && /^[^\s'"]{1,60}$/.test(arg) ? arg : shown(arg)
 
 const isScriptCommand = (command: Command, subcommand: string): boolean =>
   nameOf(command) === "SCRIPT" && String(command.args[1]).toUpperCase() === subcommand
@@ -43,25 +49,46 @@ export class Scripts {
     return digest
   }
 
+  /** The arguments of a command, with a short digest in place of a script. */
+  argumentsOf(command: Command): Array<string | Buffer> {
+    const args = command.args.slice(1)
+    if (isEval(command)) args[0] = this.add(String(args[0])).slice(0, 8)
+    return args
+  }
+
+  /** A command as a report shows it. */
+  describe(command: Command, args = this.argumentsOf(command)): string {
+    return shortened([nameOf(command), ...args.map(word)].join(" "), WIDTH)
+  }
+
   /**
    * Replaces EVALSHA by EVAL, or by a command that fails with NOSCRIPT.
    *
    * @param defined - gives the scripts that were defined on the client.
+   * @param cached - after a failover, the only digests that the server knows. It gets those that the command loads.
    */
-  resolve(command: Command, defined: () => ReadonlyArray<string>): Command {
+  resolve(command: Command, defined: () => ReadonlyArray<string>, cached?: Set<string>): Command {
     const [name, first, ...rest] = command.args
-    if (isEval(command)) this.add(String(first))
+    const isForgotten = (digest: string | Buffer): boolean => cached?.has(String(digest).toLowerCase()) === false
+    const sourceOf = (digest: string | Buffer): string | undefined =>
+      isForgotten(digest) ? undefined : this.#sourceOf(String(digest), defined)
+    const load = (source: string | Buffer): string => {
+      const digest = this.add(String(source))
+      cached?.add(digest)
+      return digest
+    }
+    if (isEval(command)) load(first)
     else if (isScriptCommand(command, "FLUSH")) {
       this.#sources.clear()
       this.#isFlushed = true
     } else if (isScriptCommand(command, "LOAD") && rest.length === 1) {
-      loaded.set(this.add(String(rest[0])), String(rest[0]))
+      loaded.set(load(rest[0]), String(rest[0]))
     } else if (isScriptCommand(command, "EXISTS")) {
-      const flags = rest.map((digest) => Number(this.#sourceOf(String(digest), defined) !== undefined))
+      const flags = rest.map((digest) => Number(sourceOf(digest) !== undefined))
       return { ...command, args: ["EVAL_RO", `return { ${flags.join(", ")} }`, "0"] }
     } else if (isEvalSha(command) && first !== undefined) {
-      const source = this.#sourceOf(String(first), defined)
-      if (source === undefined) this.missing.add(String(first).toLowerCase())
+      const source = sourceOf(first)
+      if (source === undefined && !isForgotten(first)) this.missing.add(String(first).toLowerCase())
       const args = source === undefined ? [name, MISSING] : [nameOf(command).replace("SHA", ""), source]
       return { ...command, args: [...args, ...rest] }
     }

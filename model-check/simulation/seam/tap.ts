@@ -85,7 +85,7 @@ const tap = (socket: Socket, relays: Relays): () => Promise<unknown> => {
 /** Taps each real connection to an address that the final check uses. */
 export const tapFinalCheck = (network: Controller, address: string, relays: Relays): void =>
   void network.addresses.taps.set(address, (socket, chunk) => {
-    const isChecking = network.step > 0 && !network.isScheduling && !network.isTearingDown
+    const isChecking = network.phase === "check"
     if (!isChecking || tapped.has(socket)) return false
     // A relay cannot take over in the middle of a login.
     const startsRequest = relays.start.test(String(Buffer.from(chunk.slice(0, 1))))

@@ -73,7 +73,7 @@ describe("a token whose schedule no longer exists", () => {
 
 describe("a token of 0.18.0 with a plan for its timers", () => {
   const withPlan = async (plan: string): Promise<string> =>
-    (await tokenOf(counter({}))).replace(/^11::\w+:/, `10::${plan}:`)
+    (await tokenOf(counter({}))).replace(/^12::\w+::/, `10::${plan}:`)
 
   it.each([
     ["7:t-1i0g.9x---", "world.runFor(61000, { after: 70000 })"],
@@ -102,7 +102,7 @@ describe("a token of 0.18.0 with a plan for its timers", () => {
 describe("a token whose schedule no longer fails", () => {
   it("holds once the bug is fixed, whichever scheduler has printed it", async () => {
     const [token, repaired] = [await tokenOf(counter({})), counter({ losesUpdates: false })]
-    for (const replay of [token, token.replace(/^11::\w+:/, "10::")]) {
+    for (const replay of [token, token.replace(/^12::\w+::/, "10::")]) {
       expect(await simulate(repaired, { replay })).toMatchObject({ verdict: "holds", ...STALE })
     }
   })

@@ -219,7 +219,7 @@ describe("the unreduced search", () => {
     for (const options of [{}, ISOLATED]) {
       expect((await explore(scenario, { ...options, replay: replay! })).replay).toBe(replay)
       // An old token does not say that the search has given `isolated` up.
-      const old = await explore(scenario, { ...options, replay: replay!.replace(/^11::\w+:/, "") })
+      const old = await explore(scenario, { ...options, replay: replay!.replace(/^12::\w+::/, "") })
       expect(old.report).toMatch(/^violated[^]*b crashes with a/)
     }
   })
