@@ -89,6 +89,23 @@ const QUICK_ONLY = "test/model-check/suites.test.ts"
 const isIsolated = (name: string): boolean => isLongRun && isSlow(name)
 const sharingFiles = slowFiles.filter((name) => !isIsolated(name))
 
+/**
+ * A worker of the quick tier runs thousands of short tests, and loads each module once. So a larger heap saves many
+ * collections, little code runs long enough to repay its optimisation, and the compile cache costs more than it saves.
+ */
+const QUICK = {
+  env: { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "", NODE_DISABLE_COMPILE_CACHE: "1" },
+  execArgv: [
+    "--min-semi-space-size=64",
+    "--max-semi-space-size=64",
+    "--initial-old-space-size=600",
+    "--no-parallel-scavenge",
+    "--no-flush-bytecode",
+    "--invocation-count-for-maglev=2000",
+    "--invocation-count-for-turbofan=30000",
+  ],
+}
+
 const project = (name: string, include: Array<string>, options = {}): TestProjectInlineConfiguration => ({
   extends: true,
   test: { name, include, ...NATIVE, ...options },
@@ -97,9 +114,7 @@ const project = (name: string, include: Array<string>, options = {}): TestProjec
 export default defineConfig({
   test: {
     projects: [
-      project("quick", files.filter((name) => !isSlow(name)), {
-        env: { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" },
-      }),
+      project("quick", files.filter((name) => !isSlow(name)), QUICK),
       project("slow", sharingFiles.filter((name) => !loadsTools(name))),
       project("slow-tools", sharingFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
       project("slow-isolated", slowFiles.filter(isIsolated), { isolate: true }),
@@ -109,7 +124,7 @@ export default defineConfig({
       project("package", PACKAGE, { experimental: { viteModuleRunner: true } }),
       project("conformance", [CONFORMANCE]),
     ],
-    setupFiles: ["test/support/replay.ts", "test/support/globals.ts", "test/support/late-optimisation.ts"],
+    setupFiles: ["test/support/setup.ts"],
     // Some tests of the complete run take many minutes on an idle core.
     testTimeout: isLongRun ? 1_800_000 : 600_000,
     hookTimeout: 600_000,

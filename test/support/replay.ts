@@ -1,5 +1,5 @@
 /**
- * The seed and the size of all random tests. vitest loads this before each test file, and fast-check uses the seed
+ * The seed and the size of all random tests. `setup.ts` loads this before any test file, and fast-check uses the seed
  * wherever a test gives none. It is fixed, so that a run passes everywhere or nowhere. docs/internals/testing.md lists
  * the environment variables.
  *
