@@ -65,7 +65,7 @@ describe("the verdict of a kit", () => {
     ])
   })
 
-  it("is `holds` if every schedule of the fixed workloads ran", async () => {
+  slow("is `holds` if every schedule of the fixed workloads ran", async () => {
     expect((await checkSize(101)).verdict).toBe("holds")
   })
 

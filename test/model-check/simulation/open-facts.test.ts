@@ -1,6 +1,7 @@
 import assert from "node:assert"
 import { describe, expect, it } from "vitest"
 import { type RemoteOptions, type Scenario, simulate } from "../../../model-check/simulation/index.ts"
+import { slow } from "../../support/slow.ts"
 import { lenientOutcome } from "./outcomes.ts"
 
 interface Store {
@@ -84,19 +85,22 @@ it("searches again only if calls are concurrent and their order is open", async 
   expect(await extraRuns(concurrent)).toBeGreaterThan(sequential)
 })
 
-it("reports a violation, and no question, if the strict search finds a bug that the lenient value has too", async () => {
-  const scenario: Scenario = (world) => {
-    const log: Array<string> = []
-    const db = world.remote("db", { add: async (name: string) => void log.push(name) })
-    world.process("a", () => Promise.all([db.add("a"), db.add("a")]))
-    for (const name of "bc") world.process(name, () => db.add(name))
-    return () => expect(log.join("")).not.toBe("caab")
-  }
-  // With some of these seeds, only the strict search reaches that order.
-  for (let seed = 1; seed <= 12; seed++) {
-    const { replay, report, verdict } = await simulate(scenario, { search: "random", seed, maxExecutions: 6 })
-    expect(report).not.toContain("depends on")
-    if (verdict !== "violated") continue
-    expect((await simulate(scenario, { replay: replay! })).verdict).toBe("violated")
-  }
-})
+slow(
+  "reports a violation, and no question, if the strict search finds a bug that the lenient value has too",
+  async () => {
+    const scenario: Scenario = (world) => {
+      const log: Array<string> = []
+      const db = world.remote("db", { add: async (name: string) => void log.push(name) })
+      world.process("a", () => Promise.all([db.add("a"), db.add("a")]))
+      for (const name of "bc") world.process(name, () => db.add(name))
+      return () => expect(log.join("")).not.toBe("caab")
+    }
+    // With some of these seeds, only the strict search reaches that order.
+    for (let seed = 1; seed <= 12; seed++) {
+      const { replay, report, verdict } = await simulate(scenario, { search: "random", seed, maxExecutions: 6 })
+      expect(report).not.toContain("depends on")
+      if (verdict !== "violated") continue
+      expect((await simulate(scenario, { replay: replay! })).verdict).toBe("violated")
+    }
+  },
+)

@@ -3,6 +3,7 @@ import { createServer } from "node:http"
 import { runInThisContext } from "node:vm"
 import { describe, expect, it } from "vitest"
 import { type FetchOptions, type Scenario, simulate } from "../../../model-check/simulation/index.ts"
+import { slow, slowRows } from "../../support/slow.ts"
 import { lenientOutcome } from "./outcomes.ts"
 
 type Take = () => Promise<boolean>
@@ -71,11 +72,14 @@ describe("an assertion that a server turns into a status", () => {
       .toMatch(/^incomplete: .*refusesByAssertion: true.*refusesByAssertion: false[^]*http throws at test/)
   })
 
-  it.each([[true, "holds"], [false, "violated"]])("gets a verdict with refusesByAssertion: %s", async (is, verdict) => {
-    expect(await simulate(selling(500, { refusesByAssertion: is }))).toMatchObject({ verdict })
-  })
+  it.each([...slowRows([[true, "holds"]] as const), [false, "violated"]] as const)(
+    "gets a verdict with refusesByAssertion: %s",
+    async (is, verdict) => {
+      expect(await simulate(selling(500, { refusesByAssertion: is }))).toMatchObject({ verdict })
+    },
+  )
 
-  it("passes if that is 409", async () => {
+  slow("passes if that is 409", async () => {
     expect(await simulate(selling(409))).toMatchObject({ verdict: "holds" })
   })
 

@@ -91,7 +91,7 @@ describe("touchstone judge on traces", () => {
     expect([thrown.status, thrown.stderr]).toEqual([2, expect.stringContaining("increment threw: two is too many")])
   })
 
-  it("exits with 2 and gives the reason at a limit or on unreadable input", async () => {
+  slow("exits with 2 and gives the reason at a limit or on unreadable input", async () => {
     const far = file("far.jsonl", { state: { tmState: "committed", tmPrepared: [] } })
     const limited = await judge(far, "--unlogged", "50", "--set", "rms=9", "--max-seconds", "0.1")
     expect([limited.status, limited.stdout]).toEqual([2, expect.stringContaining("the time limit was reached")])

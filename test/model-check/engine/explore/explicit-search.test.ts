@@ -2,6 +2,7 @@ import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { add, range, record, set, variables } from "../../../../src/index.ts"
+import { slowRows } from "../../../support/slow.ts"
 
 it("checks steps to recently seen states, including for elements discovered later", () => {
   const { action, each, model, step } = variables({
@@ -26,7 +27,7 @@ it("checks steps to recently seen states, including for elements discovered late
 })
 
 it.each([
-  { what: "whose tree is given up", last: 5_000, flags: 1 },
+  ...slowRows([{ what: "whose tree is given up", last: 5_000, flags: 1 }]),
   { what: "that reads too much for a table", last: 20, flags: 12 },
 ])("finds a violating step that writes outside the read set of a predicate $what", ({ flags, last }) => {
   const { action, model, step } = variables({

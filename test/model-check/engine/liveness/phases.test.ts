@@ -116,7 +116,7 @@ describe("a symmetric model with a liveness property", () => {
     expect(report.properties[0]?.trace?.steps).toHaveLength(22)
   })
 
-  it("is not rejected if an invariant is not symmetric", () => {
+  slow("is not rejected if an invariant is not symmetric", () => {
     const skewed = variant(model, "skewed", ({ always }) => ({
       properties: { ...model.properties, bounded: always((s: any) => s.count.c1 < 3 || s.count.c2 < 3) },
     }))

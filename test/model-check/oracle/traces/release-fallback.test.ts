@@ -9,6 +9,7 @@ import { leaderElection, pessimisticLock } from "../../../../src/lock/index.ts"
 import { raftCluster } from "../../../../src/replication/index.ts"
 import { CORRECTIONS } from "../../../../src/system/rules/corrections.ts"
 import { RULE_TABLE } from "../../../../src/system/rules/rule-table.ts"
+import { slow } from "../../../support/slow.ts"
 
 const lock = pessimisticLock({
   clients: 1,
@@ -50,7 +51,7 @@ const logOf = (model: AnyModel) =>
   Effect.runSync(check(model, { maxStates: 5_000 })).properties[0].trace!.steps.slice(1)
     .map(({ action, parameters, state }: any) => ({ action, parameters, state }))
 
-it("never turns a safeguard off unasked, but names the options that do", () => {
+slow("never turns a safeguard off unasked, but names the options that do", () => {
   const election = (rules = {}) =>
     leaderElection({
       candidates: 1,
@@ -81,7 +82,7 @@ it("each safeguard that a release lacked has a correction, which a rejection nam
   expect(named.map(([of]) => of).toSorted()).toEqual(guarded.map(([of]) => of).toSorted())
 })
 
-it("a bounded Raft has the deployed rules, and still explains a log of its former default", () => {
+slow("a bounded Raft has the deployed rules, and still explains a log of its former default", () => {
   const client = { operations: ["add"], requests: 1 }
   const raft = (options = {}) =>
     raftCluster({

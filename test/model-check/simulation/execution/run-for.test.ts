@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
 import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
+import { slow } from "../../../support/slow.ts"
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000]
 
@@ -200,7 +201,7 @@ describe.each([{}, { isolated: true }])("idle rounds with %o", (options) => {
     return () => sends <= 1
   }
 
-  it("do not multiply the schedules, or use up maxSteps", async () => {
+  slow("do not multiply the schedules, or use up maxSteps", async () => {
     const { report } = await simulate(relaying(true), { ...options, maxSteps: 40, maxExecutions: 500 })
     expect(report).toMatch(/^holds[^]*A round of timers runs in one order/)
   })

@@ -56,7 +56,7 @@ process.env.STARTS = Number(process.env.STARTS ?? 0) + 1`
   expect([process.env["LOADED"], process.env["STARTS"]]).toEqual([undefined, undefined])
 })
 
-it("restarts a program with the variables of its first start", async () => {
+slow("restarts a program with the variables of its first start", async () => {
   const prelude = `process.env.INSTANCE += "!"`
   const body = `(await fetch("http://bank.test"), process.env.INSTANCE)`
   expect(await responses(prelude, body, {}, { faults: { crash: 1 } })).toEqual(["a: a!", "b: b!"])

@@ -55,9 +55,9 @@ const timeoutBesideHeartbeat: Scenario = (world) => {
 
 describe("a long delay", () => {
   it.each<[string, Scenario]>([
-    ["a lease of five minutes beside a poller", takeover({ lease: 5 * MINUTE })],
     ["a lease from the setup", grantedInSetup(10 * MINUTE)],
     ...slowRows<[string, Scenario]>([
+      ["a lease of five minutes beside a poller", takeover({ lease: 5 * MINUTE })],
       ["a lease whose rival gives up 30 s after its end", takeover({ lease: 400 * SECOND, patience: 430 * SECOND })],
       [
         "a lease whose rival has one chance",
@@ -95,7 +95,7 @@ describe("a long delay", () => {
     expect(report).toMatch(/^violated in execution \d+, with 1 deviation[^]*repeat earlier ones are not shown/)
   })
 
-  it("asks how long it can be if only more than an hour fails, and accepts both answers", async () => {
+  slow("asks how long it can be if only more than an hour fails, and accepts both answers", async () => {
     const scenario = takeover({ lease: 2 * HOUR, poll: 30 * SECOND })
     const { reason, verdict } = await simulate(scenario, PAUSE)
     expect([verdict, reason]).toEqual([

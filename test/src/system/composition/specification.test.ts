@@ -20,7 +20,7 @@ import {
 } from "../../../../src/index.ts"
 import { atomicService } from "../../../../src/replication/index.ts"
 import { models, replay } from "../../../support/replay.ts"
-import { slow } from "../../../support/slow.ts"
+import { slow, slowRows } from "../../../support/slow.ts"
 
 const { input, next, process } = machine({ volatile: { level: Schema.Int }, messages: Schema.Never })
 /** A dial of four positions that turns by some of these amounts. */
@@ -121,7 +121,7 @@ slow("reports the calls that the audits of an obligation have left out, and audi
 })
 
 it.each([
-  ["linearizable", "primary-backup replication, which refines it"],
+  ...slowRows([["linearizable", "primary-backup replication, which refines it"]]),
   ["nobodyWaits", "a part: assumed, not checked"],
 ])("takes %s as evidence for an atomic service only if it is linearizability", (property, remark) => {
   const store = standsFor(atomicService, shown(primaryBackupSuite, "restarts", property))

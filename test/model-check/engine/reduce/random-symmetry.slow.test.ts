@@ -11,11 +11,10 @@ import {
 } from "../../../support/random-symmetry.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
-import { slow } from "../../../support/slow.ts"
 
 const order = fc.constantFrom("bfs" as const, "bfs" as const, "dfs" as const)
 
-slow("agrees with brute force on symmetric models, with one state per orbit", async () => {
+it("agrees with brute force on symmetric models, with one state per orbit", async () => {
   await fc.assert(
     fc.property(symmetricDescription, order, (description, order) => {
       const rejected = isRejected(symmetricModel(description), processesOf(description), order)
@@ -47,7 +46,7 @@ it("rejects models that single out a name, unless that makes no difference", asy
   )
 }, 7_200_000)
 
-slow("rejects parameters over the members of a set exactly if they single out a name", async () => {
+it("rejects parameters over the members of a set exactly if they single out a name", async () => {
   await fc.assert(
     fc.property(overMembersDescription, order, (description, order) => {
       const rejected = isRejected(symmetricModel(description), processesOf(description), order)
