@@ -26,6 +26,10 @@ export type AnyObject = SequentialObject<any, any, any> | NondeterministicObject
 export type GuardedObject = AnyObject & {
   /** Set if states that differ in their aliasing are distinct. Unlike orders, these are never merged. */
   readonly keepsAliases?: true
+  /** Set if `isTooLate` takes constant time, so that a search can test the next query in each state, however far ahead it is. */
+  readonly looksFarAhead?: true
+  /** Whether an update with this result leaves every state as it is, so that a search can treat it like a query. */
+  readonly isRejection?: (result: any) => boolean
   /**
    * Present if states that differ in an insertion order are distinct. It receives the number of orders of a state as that
    * grows, and the `total` of further orders of all states, if the search stores them.

@@ -9,6 +9,7 @@
  */
 import { isSameValue } from "../model/values/encoding.ts"
 import { partitionPoint } from "../model/values/lookup.ts"
+import type { GuardedObject } from "./guarded-object.ts"
 import type { Access } from "./register-transitions.ts"
 import { type Registers, textOf } from "./registers.ts"
 import type { SequentialObject } from "./sequential-object.ts"
@@ -24,7 +25,7 @@ const UNSEEN: Prefix = [0, 0, 0]
 export const readPrefixes = (
   { append, clear, initial, read, write }: Registers,
   entries: ReadonlyArray<Access>,
-): SequentialObject<State, any, any> => {
+): SequentialObject<State, any, any> & GuardedObject => {
   const values = entries.map(({ answer }) => answer?.result.value)
   const seen = [...new Set(values.filter((value) => typeof value === "string"))].toSorted()
   const places = new Map(seen.map((text, place) => [text, place]))
@@ -46,6 +47,7 @@ export const readPrefixes = (
   }
   return {
     initial: stateOf(initial(entries[0].operation)),
+    looksFarAhead: true,
     isQuery: ({ _tag }) => _tag === read,
     overwrites: ({ _tag }) => _tag === write || _tag === clear?.tag,
     isTooLate: (state, { _tag }, { value }) => {

@@ -29,6 +29,8 @@ interface Turn {
 /** The operations of some clients on an object. */
 export interface Workload {
   readonly object: JudgedObject
+  /** The specification that produces the results, if it is a stricter one. */
+  readonly system?: JudgedObject
   readonly next: (turn: Turn) => unknown
   /** The operation with which a client must continue, such as the release of a lock. */
   readonly due?: (turn: Turn) => unknown
@@ -70,7 +72,7 @@ const lockOf = (object: JudgedObject, _tag: string): Workload => ({
   next: ({ owner }) => ({ _tag, owner }),
   due: ({ last, owner }) => last?._tag === "LockOk" || last?.locked === true ? { _tag: "Unlock", owner } : undefined,
   results: (operation, state) => {
-    const token: number | undefined = (state.lock ?? state).token
+    const token: number | undefined = state.token
     if (operation._tag === "Unlock") return ok(operation, { unlocked: true })
     if (operation._tag === "TryLock") return ok(operation, { locked: true }, { locked: false })
     return ok(operation, token === undefined ? {} : { token: token + 1 })
@@ -78,7 +80,7 @@ const lockOf = (object: JudgedObject, _tag: string): Workload => ({
   interlude: [{ _tag, owner: "p0" }, { _tag: "Unlock", owner: "p0" }],
   wrong: () => ({ _tag: "UnlockOk", unlocked: false }),
 })
-const LEASE = { milliseconds: 100_000, unit: "milliseconds" }
+const LEASE = { milliseconds: 1_000_000 }
 const BACKENDS = ["a", "b", "c"]
 const choices = (operation: any): ReadonlyArray<unknown> =>
   operation._tag === "Choose" ? ok(operation, ...[...BACKENDS, null].map((backend) => ({ backend }))) : ok(operation)
@@ -142,9 +144,9 @@ export const WORKLOADS: { readonly [title: string]: Workload } = {
   },
   mutex: lockOf(made("mutex"), "Lock"),
   "mutex, TryLock": lockOf(made("mutex"), "TryLock"),
-  "leased mutex": lockOf(made("leased-mutex", LEASE), "TryLock"),
+  "leased mutex": { ...lockOf(made("leased-mutex", LEASE), "TryLock"), system: made("mutex") },
   "fenced lock": lockOf(made("fenced-lock"), "Lock"),
-  "leased fenced lock": lockOf(made("leased-fenced-lock", LEASE), "Lock"),
+  "leased fenced lock": { ...lockOf(made("leased-fenced-lock", LEASE), "Lock"), system: made("fenced-lock") },
   "fenced resource": {
     object: made("fenced-resource"),
     next: ({ index }) => ({ _tag: "Access", token: index >> 2 }),
@@ -206,11 +208,11 @@ export interface Shape {
 
 /** The events of a workload. Each operation takes effect at a random time while it is pending. */
 export function* workloadEvents(
-  { due, interlude, next, object: specification, results, wrong }: Workload,
+  { due, interlude, next, object: specification, results, system = specification, wrong }: Workload,
   { clients, count, isViolated, lag = 0 }: Shape,
 ): Generator<HistoryEvent> {
   restartRandom()
-  const object = compactFormOf(specification)
+  const object = compactFormOf(system)
   /** The updates in the order of their effects, and for each the state of its partition before it. */
   const [effects, before] = [[] as Array<unknown>, [] as Array<unknown>]
   const states = new Map<string | undefined, unknown>()

@@ -69,7 +69,9 @@ const online = (workload: Workload, shape: Shape): Measurement => {
 }
 
 const offline = (workload: Workload, shape: Shape, consistency: Consistency, resident: number): Measurement => {
-  const history = operationsOf(workloadEvents(workload, { ...shape, lag: consistency === "linearizable" ? 0 : LAG }))
+  const events = Iterator.from(workloadEvents(workload, { ...shape, lag: consistency === "linearizable" ? 0 : LAG }))
+  const isTimed = "timed" in workload.object
+  const history = operationsOf(isTimed ? events.map((event, at) => ({ ...event, milliseconds: at / 8 })) : events)
   globalThis.gc!()
   const started = cpuMilliseconds()
   const { verdict } = judge(workload.object, history, { consistency, milliseconds: MILLISECONDS })

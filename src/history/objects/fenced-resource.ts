@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import type { GuardedObject } from "../guarded-object.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 
@@ -54,10 +55,13 @@ export type FencedResourceResult = typeof FencedResourceResult.Type
  * @category Locks
  */
 export const fencedResource = (): SequentialObject<number, FencedResourceOperation, FencedResourceResult> =>
-  withOperationSchemas(
+  withOperationSchemas<SequentialObject<number, FencedResourceOperation, FencedResourceResult> & GuardedObject>(
     { operations: FencedResourceOperation.cases, results: FencedResourceResult.cases },
     {
       initial: -Infinity,
+      isTooLate: (greatest: number, { token }: FencedResourceOperation, result: FencedResourceResult) =>
+        result?.accepted === true && token < greatest,
+      isRejection: (result: FencedResourceResult) => result?.accepted === false,
       apply: (greatest, { token }) => [Math.max(greatest, token), { _tag: "AccessOk", accepted: token >= greatest }],
     },
   )

@@ -11,7 +11,7 @@ import { show } from "../../model/values/show.ts"
 import { aliasingOf } from "../aliasing.ts"
 import { isBuiltIn, markBuiltIn } from "../built-in.ts"
 import { compactFormOf, hasCompactForm, withCompactForm } from "../compact-form.ts"
-import { dependsOnOrder } from "../guarded-object.ts"
+import { dependsOnOrder, type GuardedObject } from "../guarded-object.ts"
 import { QueryChangesState } from "../object-errors.ts"
 import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import { callPurely, type Method, type Outcome } from "../pure-call.ts"
@@ -138,9 +138,11 @@ export const independentObjects = <S, Operation, Result>(
     return lifted
   }
   const { isTooLate, overwrites, queued } = one
+  const { isRejection } = one as GuardedObject
   const lifted = withSameSchemas<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({
     ...same,
     ...(queued !== undefined && { queued }),
+    ...(isRejection !== undefined && { isRejection }),
     ...(overwrites !== undefined && { overwrites }),
     ...(isTooLate !== undefined && {
       isTooLate: (states: ObjectStates<S>, operation: OnObject<Operation>, result: Result) =>
