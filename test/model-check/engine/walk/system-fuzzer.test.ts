@@ -95,15 +95,18 @@ describe("the scheduler profiles", () => {
     expect(second).toEqual(first)
   })
 
-  it("makes the same walks of a shipped model without replaying them, if nobody sees the witnesses", () => {
-    const own = model({ grows: reachable((s) => s.state["p"].n === 2), small: always((s) => s.state["p"].n < 99) })
-    const [shown, unseen] = [true, false]
-      .map((showsWitnesses) => Effect.runSync(fuzz(orderIndependent(own), { showsWitnesses })))
-    const { name, kind, reachedBy, verdict } = shown.properties[0]
-    expect(unseen.properties).toEqual([{ name, kind, reachedBy, verdict }, shown.properties[1]])
-    expect(unseen.generated).toBe(shown.generated)
-    expect(Effect.runSync(fuzz(own, { showsWitnesses: false })).properties).toEqual(shown.properties)
-  })
+  it.each(["profiles", "swarm"] as const)(
+    "omits unseen witnesses of a shipped model, and makes the same walks, under %s",
+    (scheduler) => {
+      const own = model({ grows: reachable((s) => s.state["p"].n === 2), small: always((s) => s.state["p"].n < 99) })
+      const [shown, unseen] = [true, false]
+        .map((showsWitnesses) => Effect.runSync(fuzz(orderIndependent(own), { scheduler, showsWitnesses })))
+      const { name, kind, reachedBy, verdict } = shown.properties[0]
+      expect(unseen.properties).toEqual([{ name, kind, reachedBy, verdict }, shown.properties[1]])
+      expect(unseen.generated).toBe(shown.generated)
+      expect(Effect.runSync(fuzz(own, { scheduler, showsWitnesses: false })).properties).toEqual(shown.properties)
+    },
+  )
 
   const acting = (run: (s: AnyState) => unknown) =>
     variant(model(), "mistaken", () => ({ actions: { mistake: { parameters: {}, run } } }))
