@@ -22,20 +22,22 @@ describe("a link to a failing run", () => {
   })
 
   for (const suite of suites) {
-    const { configurations, name, page } = suite
+    const { name, page } = suite
+    const failing = suite.configurations.flatMap(({ expected, ...rest }) =>
+      expected.verdict === "violated" ? [{ ...rest, expected }] : []
+    )
+    if (failing.length === 0) continue
     const explorerFor = (configuration: string) => (model: AnyModel) =>
       new Explorer(model, {}, undefined, page && { page, configuration })
 
-    it(`of ${name} shows the violation that the checker has found, in the page's order`, async () => {
+    // CI has recorded these counterexamples, so this searches for none. The next test also covers the long-running ones.
+    it(`of ${name} still shows its violation in the order of the page`, async () => {
       const blank: Array<string> = []
-      for (const configuration of configurations) {
-        const { constants, expected, model } = configuration
-        if (expected.verdict !== "violated") continue
-        const { trace } = (await checked(suite, configuration)).properties.find(({ name }) =>
-          name === expected.property
-        )!
+      for (const configuration of failing.filter(({ long = false }) => !long)) {
+        const { constants, expected: { property }, model } = configuration
+        const { trace } = (await checked(suite, configuration)).properties.find(({ name }) => name === property)!
         const made = model(constants)
-        const { way } = explorerFor(configuration.name)(made).pathTo(expected.property, trace!, made)
+        const { way } = explorerFor(configuration.name)(made).pathTo(property, trace!, made)
         if (!showsViolation(configuration, way)) blank.push(configuration.name)
       }
       expect(blank).toEqual([])
@@ -43,7 +45,7 @@ describe("a link to a failing run", () => {
 
     long(`of ${name} shows its violation if it has no path`, async () => {
       const blank: Array<string> = []
-      for (const configuration of configurations.filter(({ expected }) => expected.verdict === "violated")) {
+      for (const configuration of failing) {
         const { constants, expected, model } = configuration
         // The search has more time than on the site, since the machine may be busy.
         const { way } = await Effect.runPromise(
