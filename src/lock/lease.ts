@@ -12,6 +12,7 @@
 import { Data } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
 import { range } from "../model/variables/domain.ts"
+import { maxGlobalTicks, maxLocalTicks } from "../system/environment/clock-rate.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
 import { wholeTicks } from "../system/process/ticks.ts"
 
@@ -57,8 +58,8 @@ export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
  * the result is `Infinity`.
  *
  * The result is rounded up to whole ticks of the global clock, so it is also safe for real clocks, which run
- * continuously. It can exceed the continuous minimum by up to `rate.max` ticks: a term of 150 with rates of 99 to 100
- * gives 201, where 153 would do.
+ * continuously. That can add about `rate.max` ticks, so give real clocks a rate near 1: a term of 150 needs a lease of
+ * 153 with rates of 0.99 to 1, but of 201 with rates of 99 to 100.
  *
  * @param term - how long the client relies on the lease, in ticks of its own clock.
  *
@@ -69,6 +70,7 @@ export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
  *
  * minLease(2, {}) // => 3
  * minLease(4, { rate: { min: 2, max: 3 }, late: 1 }) // => 10
+ * minLease(10_000, { rate: { min: 0.99, max: 1.01 } }) // => 10205
  * minLease(2, { horizon: 9, skew: 1 }) // => 7
  * minLease(2, { horizon: 9, jumps: { total: 1, by: [-5, 3] } }) // => 8
  * ```
@@ -79,7 +81,7 @@ export const minLease = (term: number, clock: Clock): number => {
   if (jumps.total === "unbounded" && back + ahead > 0) return Infinity
   const total = jumps.total === "unbounded" ? 0 : jumps.total
   const leases = range(0, total).map((atClient) =>
-    rate.max * Math.ceil((term + late + atClient * back) / rate.min) + (total - atClient) * ahead
+    maxLocalTicks(maxGlobalTicks(term + late + atClient * back, rate), rate) + (total - atClient) * ahead
   )
   return Math.max(...leases) + 4 * skew + 1
 }

@@ -44,6 +44,7 @@ import { Data } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
+import { maxLocalTicks } from "../system/environment/clock-rate.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
@@ -138,7 +139,7 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
     persistence,
     quorum = Math.floor(count / 2) + 1,
     requests,
-    timeout = network.delay && 2 * network.delay.max * clockOf(clock).rate.max,
+    timeout = network.delay && maxLocalTicks(2 * network.delay.max, clockOf(clock).rate),
   } = knownOptions(
     "redlock",
     definition,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { maxLocalTicks, minLocalTicks } from "../../system/environment/clock-rate.ts"
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
 import type { Ticks } from "../../system/process/ticks.ts"
 import { minLease } from "../lease.ts"
@@ -10,8 +11,9 @@ import type { ElectionLease } from "./candidate.ts"
 
 /** How far two clocks can drift apart before the horizon. */
 export const driftOf = (clock: Clock): number => {
-  const { horizon = Infinity, rate } = clockOf(clock)
-  return rate.max === rate.min ? 0 : (rate.max - rate.min) * horizon
+  const { horizon, rate } = clockOf(clock)
+  if (rate.max === rate.min) return 0
+  return horizon === undefined ? Infinity : maxLocalTicks(horizon, rate) - minLocalTicks(horizon, rate)
 }
 
 /**
@@ -24,7 +26,7 @@ export const confirmationTiming = (
   delay: Ticks,
 ): { readonly confirmationTimeout: number; readonly safeDuration: number } => {
   const { rate, skew } = clockOf(clock)
-  const roundTrip = 2 * (delay.max * rate.max + skew)
+  const roundTrip = maxLocalTicks(2 * delay.max, rate) + 2 * skew
   const durationFor = (wait: number): number =>
     minLease(wait + retryPeriod + renewDeadline, clock) + (expiryBy === "change" ? 0 : driftOf(clock))
   // Bisection. An invalid duration must not keep it from ending, because only the candidate validates the lease.

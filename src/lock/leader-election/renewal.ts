@@ -4,6 +4,7 @@
  * @module
  */
 import { Data } from "effect"
+import { maxGlobalTicks, maxLocalTicks } from "../../system/environment/clock-rate.ts"
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
 import type { Network, Order } from "../../system/environment/network.ts"
 import type { Ticks } from "../../system/process/ticks.ts"
@@ -43,10 +44,11 @@ export const renewalProblems = (
 ): ReadonlyArray<NoTimeToRenew> => {
   const { late, rate, skew } = clockOf(clock)
   /** The most that the leader's clock advances during a chain of this many messages. */
-  const during = (messages: number): number => messages * delay.max * rate.max + 2 * skew
+  const during = (messages: number): number => maxLocalTicks(messages * delay.max, rate) + 2 * skew
   // A fast clock skips readings, so the poll that starts a renewal can be more than `late` ticks late.
   const lastEarly = retryPeriod + late - 1
-  const lateness = Math.min(lastEarly, Math.floor(lastEarly / rate.min) * rate.max) + rate.max - retryPeriod
+  const ticksBeforePoll = maxGlobalTicks(lastEarly + 1, rate) - 1
+  const lateness = Math.min(lastEarly, maxLocalTicks(ticksBeforePoll, rate)) + maxLocalTicks(1, rate) - retryPeriod
   const timesOutEarly = timeout <= during(2)
   const isOrdered = order !== "unordered"
   // An early timeout repeats an update, whose `Conflict` postpones the next poll by up to a round trip.

@@ -4,6 +4,7 @@
  * @module
  */
 import { knownOptions } from "../../model/validation/options.ts"
+import { maxLocalTicks } from "../../system/environment/clock-rate.ts"
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
 import { type Ticks, ticks, wholeTicks } from "../../system/process/ticks.ts"
 import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
@@ -25,7 +26,7 @@ import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
  */
 export const minLeaseGranted = (term: number, clock: Clock, delay: Ticks): number => {
   const { max } = ticks("the delay of messages", delay, { min: 0, max: 1 })
-  return minLease(term, clock) + clockOf(clock).rate.max * max
+  return minLease(term, clock) + maxLocalTicks(max, clockOf(clock).rate)
 }
 
 /**

@@ -4,6 +4,7 @@
  * @module
  */
 import { Data } from "effect"
+import { onSlowestClock } from "../../system/environment/clock-rate.ts"
 import { clock as clockOf } from "../../system/environment/clock.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { HEARTBEAT_RULE, type TimerRule } from "../../system/process/timer-rule.ts"
@@ -57,14 +58,14 @@ export class LeaseTooLong extends Data.TaggedError("LeaseTooLong")<{
  * import { longestLease } from "touchstone/replication"
  *
  * longestLease(10, {}) // => 10
- * longestLease(150, { rate: { min: 99, max: 100 } }) // => 148
+ * longestLease(150, { rate: { min: 0.99, max: 1 } }) // => 148
  * ```
  */
 export const longestLease = (election: number, clock: HeartbeatClock): number => {
   const { rate } = clockOf(clock)
   // Only the ratio of the rates counts. A model's timers fire at whole global ticks, but real ones fire in between, so
   // the timeout must not be rounded up to such a tick.
-  return Math.floor(wholeTicks("the election timeout", election, 1) * rate.min / rate.max)
+  return onSlowestClock(wholeTicks("the election timeout", election, 1), rate)
 }
 
 /**

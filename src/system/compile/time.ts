@@ -9,6 +9,7 @@ import { equivariantGiven } from "../../model/reduction/equivariant.ts"
 import { markGenerated } from "../../model/reduction/generated.ts"
 import { byName, functions, range } from "../../model/variables/domain.ts"
 import type { Blueprint } from "../blueprint.ts"
+import { isWholeRate } from "../environment/clock-rate.ts"
 import type { PlannedClock, Timer } from "../environment/clock.ts"
 import { ageMessages } from "../environment/in-flight.ts"
 import type { SystemGuards } from "./guards.ts"
@@ -29,7 +30,8 @@ export class TimeActions {
 
   all({ action }: SystemLanguage): Actions<any> {
     const { clock, names } = this.#blueprint
-    if (clock === undefined) return {}
+    // A system with a fractional rate can be deployed, so only the request for its model is rejected.
+    if (clock === undefined || !isWholeRate(clock.rate)) return {}
     const { jumps, rate: { max, min }, skew } = clock
     const evenly: Elapsed = byName(names, () => min)
     // Time is symmetric in the processes. Only a receiver's handler, which may defer an overdue message, can

@@ -29,7 +29,8 @@ import { Schema } from "effect"
 import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import { type Budget, budget } from "../faults/budget.ts"
-import { type Ticks, ticks, wholeTicks } from "../process/ticks.ts"
+import { type Ticks, wholeTicks } from "../process/ticks.ts"
+import { clockRate } from "./clock-rate.ts"
 
 /**
  * The model of time in a system: clock drift, skew, jumps and late timers.
@@ -48,7 +49,11 @@ export interface Clock {
   readonly horizon?: number
   /** The maximum clock skew in either direction, in ticks; 0 by default. Requires a horizon. */
   readonly skew?: number
-  /** Clock drift: the range of local ticks per global tick. Exactly 1 by default. */
+  /**
+   * Clock drift: the range of local ticks per global tick. Exactly 1 by default. The timing formulas, the protocols'
+   * constructors and the runtime accept fractions, such as 0.99 to 1.01 for a drift of 1 %, and round to the safe side.
+   * A model needs whole numbers.
+   */
   readonly rate?: Ticks
   /** The maximum number of local ticks by which a timer may fire late on a process that is up; 0 by default. */
   readonly late?: number
@@ -111,8 +116,7 @@ export const clock = (definition: Clock): PlannedClock => {
   return {
     horizon,
     skew,
-    // A rate of 0 would let a clock stop, so that its timers never fire.
-    rate: ticks("the rate of a clock", rate ?? { min: 1, max: 1 }, { min: 1, max: 1 }),
+    rate: clockRate(rate ?? { min: 1, max: 1 }),
     late,
     jumps,
   }

@@ -308,17 +308,20 @@ describe("a clock rejects", () => {
     )
     expect(() => clock({ horizon: 1, skew: ticks })).toThrow(/the skew of a clock is /)
     expect(() => clock({ late: ticks })).toThrow(/the option late of a clock is /)
-    expect(() => clock({ rate: { min: ticks, max: 2 } })).toThrow(/the min of the rate of a clock is .*, 1 or more/)
-    expect(() => clock({ rate: { min: 1, max: ticks } })).toThrow(/the max of the rate of a clock is .*, 1 or more/)
     expect(() => clock({ horizon: 1, jumps: { total: ticks, by: [1] } })).toThrow(/budget for jumps/)
     expect(() => sleeping({ horizon: ticks })).toThrow(InvalidDefinition)
+  })
+
+  it.each([-1, Number.NaN, Infinity, "1" as never])("%s as a rate", (rate) => {
+    expect(() => clock({ rate: { min: rate, max: 2 } })).toThrow(/the min of the rate of a clock is .*above 0/)
+    expect(() => clock({ rate: { min: 1, max: rate } })).toThrow(/the max of the rate of a clock is .*above 0/)
   })
 
   it.each<readonly [what: string, clock: Clock, message: string]>([
     [
       "a rate of 0",
       { rate: { min: 0, max: 1 } },
-      "the min of the rate of a clock is 0; expected a whole number of ticks, 1",
+      "the min of the rate of a clock is 0; expected a number above 0",
     ],
     [
       "a rate above its bound",
