@@ -65,6 +65,8 @@ class Resumption {
   *all(): Generator<Batch> {
     const { exploration, frontier } = this.#search
     const { checks: { found }, calls, transitions: { layout } } = exploration
+    // The cache must not take the action instances of stored elements for those that the model started with.
+    calls.inherited = 1
     // Register the elements of sets and bags first. New elements create action instances, to which the stored steps
     // refer.
     for (const { header } of this.#parts) {
@@ -80,6 +82,7 @@ class Resumption {
     for (const part of this.#parts) {
       let { unfinished = 0 } = part.header
       for (const transfer of part.waiting()) {
+        calls.inherited += transfer.records.length / transfer.stride
         frontier.refill(transfer, this.#numbered, unfinished-- > 0 ? "now" : "next")
       }
     }

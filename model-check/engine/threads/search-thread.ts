@@ -95,7 +95,11 @@ export class SearchThread {
             finish: () => this.#finish(),
             isViolated: () => this.search.exploration.checks.stopDepth < Infinity,
             send: (other, transfer) => send(shared, other, transfer),
-            receive: () => receive(shared, thread),
+            receive: () => {
+              const { calls } = this.search.exploration
+              if (calls.states === 0) calls.inherited = publishedTotal(shared, "queue")
+              return receive(shared, thread)
+            },
             onReceived: (words, base, state) => {
               const { checks, calls } = this.search.exploration
               calls.slice.uninterrupted(() => checks.learnReads(words, base, state))
