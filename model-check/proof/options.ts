@@ -17,7 +17,10 @@ export interface ProveOptions {
   readonly seed?: number
   /** A factor on the solver's limits on work, from 0.001 to 100. Raise it after the verdict `unknown`. Default: 1. */
   readonly effort?: number
-  /** How many states the model checker explores, to reach a counterexample or to test a proof. Default: 10,000. */
+  /**
+   * How many states the model checker explores, to reach a counterexample or to test a proof. Default: 10,000. The search
+   * for a counterexample ends earlier if its states become large or costly to check; a higher value raises those limits.
+   */
   readonly maxStates?: number
 }
 

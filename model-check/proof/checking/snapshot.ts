@@ -10,7 +10,7 @@ import type { Command } from "../../../src/system/process/process.ts"
 import { react } from "../../../src/system/process/reaction.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import { afterCrash } from "../../../src/system/proof/model.ts"
-import { statementHolds, viewsOf } from "../../../src/system/proof/view.ts"
+import { type ConcreteState, statementHolds, viewsOf } from "../../../src/system/proof/view.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 
 /** The distinct elements, in a canonical order. */
@@ -99,16 +99,18 @@ export const advance = (instance: ProofInstance, snapshot: Snapshot, occurrence:
   return withCommands(instance, withGhosts, name, reaction.commands)
 }
 
+/** A snapshot as statements read it. */
+export const concreteOf = ({ clocks, ghosts, messages, state, timers }: Snapshot): ConcreteState => ({
+  state: (process) => state[process],
+  ghost: (process, ghost) => ghosts[process][ghost],
+  envelopes: (tag) => messages.filter(({ message }) => message._tag === tag),
+  isArmed: (process, timer) => timers.some((set) => set.process === process && set.timer === timer),
+  now: (process) => clocks[process],
+})
+
 /** Evaluates the statements of an instance on snapshots, by running their predicates as they are. */
 export const evaluatorOf = (instance: ProofInstance): (name: string, before: Snapshot, after?: Snapshot) => boolean => {
   const views = viewsOf(instance.system)
-  const view = ({ clocks, ghosts, messages, state, timers }: Snapshot) =>
-    views({
-      state: (process) => state[process],
-      ghost: (process, ghost) => ghosts[process][ghost],
-      envelopes: (tag) => messages.filter(({ message }) => message._tag === tag),
-      isArmed: (process, timer) => timers.some((set) => set.process === process && set.timer === timer),
-      now: (process) => clocks[process],
-    })
+  const view = (snapshot: Snapshot) => views(concreteOf(snapshot))
   return (name, before, after = before) => statementHolds(name, instance.statements[name], view(before), view(after))
 }

@@ -1,5 +1,5 @@
 /**
- * A limit on the size of a state. With the limit on their number, it bounds the work of a search without a clock.
+ * A limit on the size of a state. With the limit on their number, it bounds the engine's own work without a clock.
  *
  * A limit on the depth would lose the run in which a counter overflows, although its states cost almost nothing.
  *

@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from "node:util"
 import type { ProofFocus } from "../../../src/system/proof/language.ts"
 
-/** The number of operations after which a dry run is cut off. */
+/** The number of operations after which a dry run is cut off, by default. */
 const MAX_OPERATIONS = 50_000
 
 const CUT_OFF = new Error("a dry run was cut off")
@@ -21,13 +21,13 @@ interface DryRun {
   isCutOff: boolean
 }
 
-let current: DryRun & { readonly assuming: Assumptions } | undefined
+let current: DryRun & { readonly assuming: Assumptions; readonly limit: number } | undefined
 
 /** Counts operations of the current dry run, if there is one. */
 export const spend = (operations: number): void => {
   if (current === undefined) return
-  current.operations = Math.min(current.operations + operations, MAX_OPERATIONS)
-  current.isCutOff ||= current.operations === MAX_OPERATIONS
+  current.operations = Math.min(current.operations + operations, current.limit)
+  current.isCutOff ||= current.operations === current.limit
   if (current.isCutOff) throw CUT_OFF
 }
 
@@ -44,8 +44,8 @@ export const meteredCall = (callee: Function, self: unknown, args: ReadonlyArray
 }
 
 /** Runs rewritten code, to find out whether the real code ends. */
-export const dryRun = (body: () => unknown, assuming: Assumptions = []): DryRun => {
-  const run = { operations: 0, isCutOff: false, assuming }
+export const dryRun = (body: () => unknown, assuming: Assumptions = [], limit = MAX_OPERATIONS): DryRun => {
+  const run = { operations: 0, isCutOff: false, assuming, limit }
   current = run
   try {
     body()

@@ -93,11 +93,25 @@ const concreteOf = (s: AnyState): ConcreteState => ({
   now: () => s.clock,
 })
 
+/** Evaluates a statement as the model does: on one state, or on the states before and after a step. */
+export const statementTest = (
+  name: string,
+  { statements, system }: ProofInstance,
+): (states: ReadonlyArray<ConcreteState>) => boolean => {
+  const view = viewsOf(system)
+  const statement = statements[name]
+  const holdsIn = ([before, after = before]: ReadonlyArray<ConcreteState>): boolean =>
+    statementHolds(name, statement, view(before), view(after))
+  const seesRepeats = statement.kind !== "lemma" && system.duplication !== false
+  return seesRepeats ? (states) => holdsDespiteRepeats(name, holdsIn, states) : holdsIn
+}
+
 /**
  * The model of an instance. It keeps the rules and inputs that the model of a system may omit, since the prover
  * translates the processes as they are deployed.
  */
-export const instanceModel = (name: string, { statements, system: given }: ProofInstance): AnyModel => {
+export const instanceModel = (name: string, instance: ProofInstance): AnyModel => {
+  const { statements, system: given } = instance
   const models = new SystemModels({
     ...definitionOf(name, given),
     ...(given.recovery !== false && {
@@ -106,14 +120,9 @@ export const instanceModel = (name: string, { statements, system: given }: Proof
     }),
   }, true)
   const { always, step } = models.language
-  const view = viewsOf(given)
   const made = models.model(Record.map(statements, (statement, name) => {
-    const holdsIn = ([before, after = before]: ReadonlyArray<ConcreteState>): boolean =>
-      statementHolds(name, statement, view(before), view(after))
-    const holds = (...states: ReadonlyArray<AnyState>): boolean =>
-      statement.kind === "lemma" || given.duplication === false
-        ? holdsIn(states.map(concreteOf))
-        : holdsDespiteRepeats(name, holdsIn, states.map(concreteOf))
+    const test = statementTest(name, instance)
+    const holds = (...states: ReadonlyArray<AnyState>): boolean => test(states.map(concreteOf))
     return statement.kind === "step"
       ? step((before: AnyState, after: AnyState) => holds(before, after))
       : always((s: AnyState) => holds(s))

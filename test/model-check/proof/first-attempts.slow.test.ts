@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest"
 import { exploreInstance } from "../../../model-check/proof/checking/small-instances.ts"
+import { importSymbolic } from "../../../model-check/proof/symbolic/loader.ts"
 import { proofText } from "../../../model-check/proof/text.ts"
+import { proofNamed } from "../../../model-check/proof/verdict.ts"
 import { proofsOf, ROOT } from "./modules.ts"
 import { plainResultOf, resultOf, usersResultOf } from "./solver.ts"
 
@@ -30,8 +32,33 @@ const log = {
 }
 
 describe("the search for a real violation", () => {
-  const searched = async (parts: Record<string, string>) =>
-    (await exploreInstance(await proofOf(parts), {}, { maxStates: 10_000 }, "claim")).reachability
+  const searched = async (parts: Record<string, string>) => {
+    const proof = await proofOf(parts)
+    const rewritten = proofNamed(await importSymbolic(proof.module), proof.module, proof.name)
+    return (await exploreInstance(proof, {}, { maxStates: 10_000 }, "claim", rewritten)).reachability
+  }
+
+  const allPairs = "s.log.every((one) => s.log.every((other) => one.token + other.token > 0))"
+
+  it("ends early if the claim compares all pairs of a growing list", async () => {
+    const claim = "s.log.every((one, i) => s.log.every((other, j) => i >= j || one.token < other.token))"
+    expect(await plainResultOf(await proofOf({ ...log, claim }), { maxStates: 600 })).toMatchObject({
+      counterexample: { reachability: { verdict: "incomplete", states: expect.toSatisfy((states) => states < 500) } },
+    })
+  })
+
+  it("ends before the limit on size if a handler compares all pairs", async () => {
+    const grown = "[...s.log, ...range(1, 500).map((token) => ({ token }))]"
+    const inputs = `append: input((s) => ${allPairs} ? next({ n: s.n, log: ${grown} }) : ignore)`
+    expect(await searched({ ...log, inputs, claim: "s.n === 0" })).toMatchObject({ verdict: "incomplete", states: 5 })
+  })
+
+  it("keeps a violation in the last level that its budget reaches", async () => {
+    const inputs = `fail: input((s) => next({ ...s, n: -1 })),
+      grow: input((s) => ${allPairs} ? next({ ...s, log: range(1, 1_900).map((token) => ({ token })) }) : ignore)`
+    const claim = "s.n >= 0"
+    expect((await searched({ ...log, inputs, claim })).trace).toEqual([{ action: "a.fail", parameters: {} }])
+  })
 
   it("ends early if the messages grow forever", async () => {
     const reachability = await searched({
