@@ -9,7 +9,7 @@ import type { AnyModel } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { replay } from "../../../support/replay.ts"
-import { slow, slowRows } from "../../../support/slow.ts"
+import { slowRows } from "../../../support/slow.ts"
 import { everyKind, isDivisible, load, options } from "./random-source.ts"
 import { outcome, runToEnd, verdicts, withFallback } from "./report-summary.ts"
 
@@ -160,7 +160,7 @@ it("reports a canonical counterexample that does not depend on the order in whic
   expect(lastState(reversed, true)).toEqual(lastState(model, true))
 })
 
-slow("says that a counterexample may vary, if several threads found it and the search is too large to repeat", () => {
+it("says that a counterexample may vary, if several threads found it and the search is too large to repeat", () => {
   const model = load(GRID)
   const remarks = (again: number) =>
     runToEnd(new ParallelSearch(model, {}, parallelOptions(pools[0], model, GRID, again))).remarks

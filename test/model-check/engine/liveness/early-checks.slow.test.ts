@@ -8,7 +8,6 @@ import { Findings } from "../../../../model-check/engine/explore/findings.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type AnyModel, fair, names, range, record, variables } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
-import { slow } from "../../../support/slow.ts"
 import { finished, lengths, paintedGraphs, timeless } from "./live-models.ts"
 
 afterEach(() => void vi.restoreAllMocks())
@@ -126,7 +125,7 @@ describe("an error in the fairness rules", () => {
     expect(countsOf(report)).toEqual(countsOf(finished(new ExplicitSearch(counter(1_200), {}, { cycles: {} }))))
   })
 
-  slow("still fails a check that reaches its end", () => {
+  it("still fails a check that reaches its end", () => {
     expect(() => checked(counter(Infinity))).toThrow("no rule")
   })
 })

@@ -19,7 +19,6 @@ import {
   variant,
 } from "../../../src/index.ts"
 import { primaryBackup } from "../../../src/replication/index.ts"
-import { slow, slowRows } from "../../support/slow.ts"
 import { capturedWarnings } from "../../support/warnings.ts"
 import { type Given, load, SYSTEMS } from "./failing-objects.ts"
 
@@ -35,12 +34,10 @@ type Row = readonly [Omit<Given, "mistake">, CheckOptions]
 describe("a check fails on a typo in apply, and lists other exceptions", () => {
   it.each<Row>([
     ...Struct.keys(SYSTEMS).map((service): Row => [{ service }, { maxStates: 300 }]),
-    ...slowRows([
-      ...(["dfs", "dfid", "symbolic"] as const).map((search): Row => [{}, { search }]),
-      ...(["swarm", "uniform", "profiles"] as const).map((
-        scheduler,
-      ): Row => [{}, { search: "walk", scheduler, walks: 5 }]),
-    ]),
+    ...(["dfs", "dfid", "symbolic"] as const).map((search): Row => [{}, { search }]),
+    ...(["swarm", "uniform", "profiles"] as const).map((
+      scheduler,
+    ): Row => [{}, { search: "walk", scheduler, walks: 5 }]),
     [{}, { reduce: true }],
     // A read changes no state, so its request resembles a dead message.
     [{ service: "chain", isQuery: () => true }, { reduce: true }],
@@ -54,7 +51,7 @@ describe("a check fails on a typo in apply, and lists other exceptions", () => {
     expect((await reportOf(load({ ...given, mistake: "refusal" }), options)).caught).toEqual([OVERDRAFT])
   })
 
-  slow("after a resume", async () => {
+  it("after a resume", async () => {
     const folder = mkdtempSync(join(tmpdir(), "caught-"))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const run = (limit: CheckOptions) => reportOf(load({ mistake: "refusal" }), { checkpoint: { folder }, ...limit })
@@ -63,7 +60,7 @@ describe("a check fails on a typo in apply, and lists other exceptions", () => {
     expect(await run({})).toMatchObject({ verdict: "holds", caught: [OVERDRAFT] })
   })
 
-  slow("on two threads", () => {
+  it("on two threads", () => {
     const threads = new Threads(1)
     onTestFinished(() => threads.end())
     const run = (given: Given) => {
@@ -142,7 +139,7 @@ it("describes five errors, and lists all", async () => {
 })
 
 describe.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("a read in %s", (service, callback) => {
-  slow("is listed if it changes the state", async () => {
+  it("is listed if it changes the state", async () => {
     capturedWarnings()
     const { caught } = await reportOf(load({ service, mistake: "counting", isQuery: () => true }), { maxStates: 300 })
     expect(caught).toEqual([{

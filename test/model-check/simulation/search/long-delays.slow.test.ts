@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it, vi } from "vitest"
 import { Deadline } from "../../../../model-check/simulation/base/deadline.ts"
 import { type Scenario, simulate, type SimulationOptions } from "../../../../model-check/simulation/index.ts"
-import { slow, slowRows } from "../../../support/slow.ts"
 
 const [SECOND, MINUTE, HOUR, DAY] = [1_000, 60_000, 3_600_000, 86_400_000]
 
@@ -56,15 +55,13 @@ const timeoutBesideHeartbeat: Scenario = (world) => {
 describe("a long delay", () => {
   it.each<[string, Scenario]>([
     ["a lease from the setup", grantedInSetup(10 * MINUTE)],
-    ...slowRows<[string, Scenario]>([
-      ["a lease of five minutes beside a poller", takeover({ lease: 5 * MINUTE })],
-      ["a lease whose rival gives up 30 s after its end", takeover({ lease: 400 * SECOND, patience: 430 * SECOND })],
-      [
-        "a lease whose rival has one chance",
-        takeover({ lease: 20 * MINUTE, poll: 7 * SECOND, patience: 1_207 * SECOND }),
-      ],
-      ["a timeout of a day beside a heartbeat", timeoutBesideHeartbeat],
-    ]),
+    ["a lease of five minutes beside a poller", takeover({ lease: 5 * MINUTE })],
+    ["a lease whose rival gives up 30 s after its end", takeover({ lease: 400 * SECOND, patience: 430 * SECOND })],
+    [
+      "a lease whose rival has one chance",
+      takeover({ lease: 20 * MINUTE, poll: 7 * SECOND, patience: 1_207 * SECOND }),
+    ],
+    ["a timeout of a day beside a heartbeat", timeoutBesideHeartbeat],
   ])("outlasts %s, with a token that replays", async (_, scenario) => {
     for (const options of [PAUSE, { ...LATE, isolated: true }]) {
       const { replay, schedule, violation } = await simulate(scenario, options)
@@ -73,7 +70,7 @@ describe("a long delay", () => {
     }
   })
 
-  slow("is part of a random search", async () => {
+  it("is part of a random search", async () => {
     const { violation } = await simulate(takeover({ lease: 5 * MINUTE }), { ...PAUSE, search: "random" })
     expect(violation?.property).toBe("stale")
   })
@@ -95,7 +92,7 @@ describe("a long delay", () => {
     expect(report).toMatch(/^violated in execution \d+, with 1 deviation[^]*repeat earlier ones are not shown/)
   })
 
-  slow("asks how long it can be if only more than an hour fails, and accepts both answers", async () => {
+  it("asks how long it can be if only more than an hour fails, and accepts both answers", async () => {
     const scenario = takeover({ lease: 2 * HOUR, poll: 30 * SECOND })
     const { reason, verdict } = await simulate(scenario, PAUSE)
     expect([verdict, reason]).toEqual([
@@ -107,7 +104,7 @@ describe("a long delay", () => {
     expect([await verdictWith(82_860_000), await verdictWith(600_000)]).toEqual(["violated", "holds"])
   })
 
-  slow("is prolonged after each single fault, however much the harmless ones cost", async () => {
+  it("is prolonged after each single fault, however much the harmless ones cost", async () => {
     const { reason } = await simulate((world) => {
       const ping = world.remote("log", async () => {})
       const expires = Date.now() + 20 * HOUR
@@ -143,7 +140,7 @@ describe("a long delay", () => {
     expect(verdict).toBe("holds")
   })
 
-  slow("does not ask about a lease that only skipped heartbeats let expire", async () => {
+  it("does not ask about a lease that only skipped heartbeats let expire", async () => {
     const { verdict } = await simulate((world) => {
       let renewed = Date.now()
       const ping = world.remote("db", async () => {})
@@ -204,7 +201,7 @@ describe("a long delay", () => {
     })
   })
 
-  slow("takes nothing from the limits of the main search, and says what it has covered", async () => {
+  it("takes nothing from the limits of the main search, and says what it has covered", async () => {
     const scenario = takeover({ isFenced: true, lease: 5 * MINUTE, poll: 10 * SECOND })
     const { executions } = await simulate(scenario, PAUSE)
     const counted = vi.fn<Scenario>(scenario)

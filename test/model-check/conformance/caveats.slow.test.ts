@@ -4,7 +4,6 @@ import { assertLock, checkLock, checkOutbox } from "../../../model-check/conform
 import { runKit } from "../../../model-check/conformance/kit/kit.ts"
 import { settingsOf } from "../../../model-check/conformance/kit/options.ts"
 import { attempt } from "../../../model-check/conformance/kit/outcome.ts"
-import { slow, slowRows } from "../../support/slow.ts"
 import { Documents } from "./subjects/documents.ts"
 
 const QUICK = { effort: 0.02 }
@@ -20,7 +19,7 @@ const lock = (onRefusal: () => void) => ({
   }),
 })
 
-slow("a ReferenceError violates noUncaughtError, although a method may refuse by throwing", async () => {
+it("a ReferenceError violates noUncaughtError, although a method may refuse by throwing", async () => {
   // @ts-expect-error The name is not defined.
   expect(await checkLock(lock(() => logger.info("taken")), QUICK)).toMatchObject({
     property: "noUncaughtError",
@@ -42,7 +41,7 @@ it("a ReferenceError is not hidden by an earlier TypeError", async () => {
   expect(property).toBe("noUncaughtError")
 })
 
-slow("a TypeError is a warning, which a passing assertion prints", async () => {
+it("a TypeError is a warning, which a passing assertion prints", async () => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {})
   onTestFinished(() => emitWarning.mockRestore())
   const { report, warnings } = await assertLock(lock(() => Object(null).info("taken")), QUICK)
@@ -51,14 +50,14 @@ slow("a TypeError is a warning, which a passing assertion prints", async () => {
   expect(emitWarning.mock.calls).toEqual([[warnings![0].message, "SimulationWarning"]])
 })
 
-slow("a pass reports the errors that need no fault", async () => {
+it("a pass reports the errors that need no fault", async () => {
   const refuse = () => Promise.reject(new Error(`taken at ${Date.now()}`))
   const { errors, report, warnings } = await checkLock(lock(refuse), QUICK)
   expect([errors?.length, warnings]).toEqual([1, undefined])
   expect(report).toMatch(/errors without any fault:\n {4}Error: taken at \d+ \(\d+ executions\)/)
 })
 
-it.each([...slowRows([[1, undefined]] as const), [2, ["duplicateEvent"]]] as const)(
+it.each([[1, undefined], [2, ["duplicateEvent"]]] as const)(
   "%i relays without a lock get the warnings %s",
   async (relays, kinds) => {
     const { errors, property, warnings } = await checkOutbox({
@@ -80,14 +79,14 @@ it.each([...slowRows([[1, undefined]] as const), [2, ["duplicateEvent"]]] as con
   },
 )
 
-slow("an in-process lock does not exclude other programs, but passes as the store", async () => {
+it("an in-process lock does not exclude other programs, but passes as the store", async () => {
   const client = (mutex: Mutex) => ({ withLock: (section: any) => mutex.runExclusive(section) })
   await expect(checkLock({ sharedClient: true, store: () => ({}), client: () => client(new Mutex()) }, QUICK))
     .resolves.toMatchObject({ property: "mutualExclusion", report: expect.stringContaining("belongs in store") })
   await assertLock({ sharedClient: false, store: () => new Mutex(), remote: { callbacks: false }, client }, QUICK)
 })
 
-slow("a client may use a setImmediate that was saved earlier", async () => {
+it("a client may use a setImmediate that was saved earlier", async () => {
   const saved = setImmediate
   let calls = 0
   await assertLock(lock(() => new Promise((resolve) => saved(resolve)).then(() => void calls++)), QUICK)

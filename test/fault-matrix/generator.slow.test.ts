@@ -3,7 +3,6 @@ import { expect, it } from "vitest"
 import { faultMatrixSection } from "../../docs/generator/fault-matrix-section.ts"
 import { stabilizing } from "../../spec/stabilization.ts"
 import { longTimeouts, machine, named, system } from "../../src/index.ts"
-import { slow } from "../support/slow.ts"
 import { cellName, cellsOf, environmentOf, includes } from "./cells.ts"
 import { checkCell } from "./check-cell.ts"
 import { type Environment, type FaultMatrix, faultMatrix, WITNESS } from "./declaration.ts"
@@ -80,7 +79,7 @@ it.each([10_000, 0])("finds violations of safety and progress with a limit of %i
   expect(await failures("unordered + loss", { limits })).toEqual({ answered: "unexplained", [WITNESS]: "unexplained" })
 })
 
-slow("excuses only the properties and the faults that an assumption names", async () => {
+it("excuses only the properties and the faults that an assumption names", async () => {
   const assumptions = [{ text: "No message is lost.", brokenBy: ["loss"], forfeits: ["answered"] }]
   expect(await failures("unordered + loss + duplication", { assumptions })).toEqual({
     answered: 0,

@@ -14,7 +14,6 @@ import { builtInAmong } from "../../model-check/engine/transfer/built-in.ts"
 import { identityOf } from "../../model-check/engine/transfer/identity.ts"
 import { Consensus } from "../../spec/tla/index.ts"
 import { implies, type Property, variables } from "../../src/index.ts"
-import { slow } from "../support/slow.ts"
 import { releaseReservedMemory } from "./engine/checkpoint/reserved-memory.ts"
 
 afterAll(releaseReservedMemory)
@@ -35,7 +34,7 @@ it("ignores the heap limit that Bun reports, which its heap may exceed", () => {
   }
 })
 
-slow("counts all functions as the user's if the inspector does not respond synchronously", () => {
+it("counts all functions as the user's if the inspector does not respond synchronously", () => {
   const post = vi.spyOn(Session.prototype, "post").mockImplementation(() => {})
   try {
     expect(builtInAmong([isHeapFull])).toEqual(new Set())
@@ -45,7 +44,7 @@ slow("counts all functions as the user's if the inspector does not respond synch
   expect(builtInAmong([isHeapFull])).toEqual(new Set([isHeapFull]))
 })
 
-slow("recognises built-in functions from a context with its own global object, as under Jest", () => {
+it("recognises built-in functions from a context with its own global object, as under Jest", () => {
   const main = globalThis
   Reflect.set(main, "globalThis", { process })
   let found: ReadonlySet<Function>
