@@ -56,7 +56,7 @@ const provesWords = (proof: NamedSummary, previous: NamedSummary | undefined): s
   const isExtension = before.length > 1 && before.every((item) => items.includes(item))
   const names = provedOf({ proofs: [proof] }).map(({ name }) => name)
   const added = names.filter((_, at) => !before.includes(items[at]))
-  const proves = PROOF_LIMITS[proof.name] ? "Proves, in part," : "Proves"
+  const proves = PROOF_LIMITS[proof.name] ? "Partly proves" : "Proves"
   if (!isExtension) return `${proves} ${ALL.format(names)}.`
   return `${proves} the same as the previous proof${added.length === 0 ? "" : `, and also ${ALL.format(added)}`}.`
 }
