@@ -5,18 +5,24 @@
  * 1. A linearization is a witness for both models, and most systems behave better than they guarantee.
  * 2. Each group of partitions is checked alone.
  * 3. The recorded times guide a search for a sequential witness, which is also a causal one.
- * 4. A few reads and writes of registers, or the operations on one partition, may conflict by themselves.
+ * 4. A few results of registers or of a counter, or those on one partition, may conflict by themselves.
  *
  * @module
  */
+import { checkCausalRegisters } from "../../../src/history/causal-registers.ts"
 import { linearizeJointly } from "../../../src/history/joint-registers.ts"
 import { orderWithLaggingReads } from "../../../src/history/lagging-reads.ts"
+import { prunedTransitions } from "../../../src/history/pruned-transitions.ts"
+import { Transitions } from "../../../src/history/transitions.ts"
+import { WitnessSearch } from "../../../src/history/witness.ts"
 import type { Criterion } from "./consistency.ts"
+import { decreasingSession } from "./counter-session.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { mergedOrder, partitionGroups } from "./partition-groups.ts"
 import { type HistoryCheck, searchPartitions } from "./partition-search.ts"
 import { completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
-import { registerConflict } from "./register-conflict.ts"
+import { type Conflict, registerConflict } from "./register-conflict.ts"
+import { runWhile } from "./run-while.ts"
 import { violationOf } from "./violation.ts"
 
 /** The general search decides this many operations immediately, and also finds their longest valid order. */
@@ -28,12 +34,11 @@ const briefly = ({ length }: Operations, hasTime: () => boolean): () => boolean 
   return () => calls-- > 0 && hasTime()
 }
 
+/** One group of partitions, and how it is checked. */
+type Group = readonly [check: HistoryCheck, criterion: Criterion, operations: Operations]
+
 /** A sequential witness in which the updates keep their real-time order, if a fast search finds one. */
-const laggingWitness = (
-  { bytes, hasTime }: HistoryCheck,
-  { object, threadsOf }: Criterion,
-  operations: Operations,
-): Operations | undefined => {
+const laggingWitness = ([{ bytes, hasTime }, { object, threadsOf }, operations]: Group): Operations | undefined => {
   const { recorded, threads } = threadsOf(operations, { has: isCompleted }, undefined)
   const timed = (from: (one: RecordedOperation) => number) => {
     const all = recorded.values()
@@ -50,24 +55,58 @@ const laggingWitness = (
   return order?.map((entry) => recorded[entry])
 }
 
-/** A violation among a few of the operations, if there is one that shows without a long search. */
-const localViolation = (
-  check: HistoryCheck,
-  criterion: Criterion,
-  operations: Operations,
-): HistoryVerdict<any, any> | undefined => {
-  const conflict = registerConflict(check, criterion, operations)
-  if (conflict !== undefined) {
-    const problem = { operations: conflict.operations, process: undefined }
-    const refutation = { problem, longest: [], stuck: [], conflict: conflict.results }
-    return violationOf(check.object, check.operations, criterion, refutation)
-  }
-  // A witness for the group would contain one for each partition.
+/** The verdict for some results that conflict, given the operations that can affect whether they do. */
+const violationBy = ([check, criterion]: Group, { operations, results }: Conflict) =>
+  violationOf(check.object, check.operations, criterion, {
+    problem: { operations, process: undefined },
+    longest: [],
+    stuck: [],
+    conflict: results,
+  })
+
+const registerViolation = (group: Group, scope: "stretches" | "whole"): HistoryVerdict<any, any> | undefined => {
+  const conflict = registerConflict(...group, scope)
+  return conflict && violationBy(group, conflict)
+}
+
+const counterViolation = (group: Group): HistoryVerdict<any, any> | undefined => {
+  const [, criterion, operations] = group
+  const results = decreasingSession(criterion, operations)
+  // Shrinking these would take the very search that they have saved.
+  return results && Object.defineProperties(violationBy(group, { operations, results }), {
+    core: { value: results },
+    held: { value: undefined },
+    isCoreMinimal: { value: results.length === 1 },
+  })
+}
+
+/** A violation within one partition, if a brief search finds one. A witness of the group would contain one of each. */
+const partitionViolation = ([check, criterion, operations]: Group): HistoryVerdict<any, any> | undefined => {
   const partitions = [...Map.groupBy(operations, ({ operation }) => check.object.part?.(operation)).values()]
   if (partitions.length === 1) return undefined
   const verdict = searchPartitions({ ...check, hasTime: briefly(operations, check.hasTime) }, criterion, partitions)
   return verdict.verdict === "inconsistent" ? verdict : undefined
 }
+
+/** Under causal consistency: a witness from the fast path for registers, or from a brief search for a sequential one. */
+const causalWitness = ([{ bytes, hasTime }, criterion, operations]: Group): Operations | undefined => {
+  const { isCausal, object, threadsOf } = criterion
+  if (!isCausal) return undefined
+  const { recorded, threads } = threadsOf(operations, { has: isCompleted }, undefined)
+  const found = "apply" in object ? checkCausalRegisters(object, threads, hasTime) : undefined
+  if (found !== undefined) return "order" in found ? found.order.map((entry) => recorded[entry]) : undefined
+  const search = new WitnessSearch(prunedTransitions(new Transitions(object), threads.flat()), threads, bytes)
+  runWhile(search, Infinity, briefly(operations, hasTime))
+  return search.ending === "found" ? search.order.map((entry) => recorded[entry]) : undefined
+}
+
+const consistentBy = (witness: Operations | undefined): HistoryVerdict<any, any> | undefined =>
+  witness && { verdict: "consistent", witnesses: [witness] }
+
+/** The verdict on one group, if a shortcut finds it. The cheaper ones come first. */
+const shortcut = (group: Group): HistoryVerdict<any, any> | undefined =>
+  consistentBy(laggingWitness(group)) ?? registerViolation(group, "stretches") ?? counterViolation(group) ??
+    consistentBy(causalWitness(group)) ?? registerViolation(group, "whole") ?? partitionViolation(group)
 
 /**
  * The verdict under a criterion that `isProgramOrder`.
@@ -90,11 +129,9 @@ export const verdictInProgramOrder = (
   const groups = partitionGroups(criterion, operations)
   const found = new Map<Operations, Operations>()
   for (const group of groups) {
-    if (group.length <= few || !check.hasTime()) continue
-    const witness = laggingWitness(check, criterion, group)
-    const violation = witness === undefined ? localViolation(check, criterion, group) : undefined
-    if (violation !== undefined) return violation
-    if (witness !== undefined) found.set(group, witness)
+    const verdict = group.length > few && check.hasTime() ? shortcut([check, criterion, group]) : undefined
+    if (verdict?.verdict === "inconsistent") return verdict
+    if (verdict?.verdict === "consistent") found.set(group, verdict.witnesses[0])
   }
   const verdict = searchPartitions(check, criterion, groups.filter((group) => !found.has(group)))
   if (verdict.verdict !== "consistent") return verdict

@@ -108,11 +108,13 @@ export interface Conflict {
  * Looks for a conflict in a history. Finding none proves nothing.
  *
  * @param operations - in invocation order.
+ * @param scope - `whole` takes far longer if there are many processes. It skips a history that is a single stretch.
  */
 export const registerConflict = (
   check: HistoryCheck,
   criterion: Criterion,
   operations: Operations,
+  scope: "stretches" | "whole",
 ): Conflict | undefined => {
   const registers = registersOf(criterion.object)
   if (registers === undefined) return undefined
@@ -125,9 +127,8 @@ export const registerConflict = (
   for (let start = 0; start === 0 || start + OVERLAP < results.length; start += STRETCH - OVERLAP) {
     stretches.push(results.slice(start, start + STRETCH))
   }
-  if (stretches.length > 1) stretches.push(results)
   const conflicts = (some: ReadonlyArray<Access>): boolean => check.hasTime() && isRefuted(check, criterion, some)
-  let smallest = stretches.find(conflicts)
+  let smallest = (scope === "stretches" ? stretches : stretches.length > 1 ? [results] : []).find(conflicts)
   if (smallest === undefined) return undefined
   const trials = shrinkList(smallest, (some) => conflicts(some) ? smallest = some : undefined)
   while (trials.next().done !== true && check.hasTime());

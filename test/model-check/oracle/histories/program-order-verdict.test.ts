@@ -148,11 +148,12 @@ describe.each([["sequential", 8], ["causal", 6]] as const)("%s consistency", (co
           return consistency === "causal" || isWitness(object, history, verdict.witnesses[0])
         }
         seen.inconsistent++
-        if (registerConflict(check, criterion, happened) !== undefined) seen.conflicts++
+        if (registerConflict(check, criterion, happened, "stretches") !== undefined) seen.conflicts++
         const { core, isCoreMinimal } = verdict as Extract<typeof verdict, { verdict: "inconsistent" }>
         const explains = (known: Operations) => isConsistent(object, knowing(history, known), consistency)
-        return isCoreMinimal === true && !explains(core) &&
-          core.every((one) => explains(core.filter((other) => other !== one)))
+        const isMinimal = core.every((one) => explains(core.filter((other) => other !== one)))
+        // Only the session of a counter is reported without shrinking.
+        return !explains(core) && (isCoreMinimal ? isMinimal : object === counter.object)
       }),
       reaching(300, { lagging: 40, inconsistent: 40, conflicts: 20, split: 40 }, () => seen),
     )
@@ -189,6 +190,22 @@ describe.each([["sequential", 8], ["causal", 6]] as const)("%s consistency", (co
       core: [late[2], late[4], late[5]],
       isCoreMinimal: true,
     })
+  })
+
+  it("explains a count that misses its reader's own addition", () => {
+    const history = laggingHistory({ ...counter, clients: 10, count: 500, lag: 5 })
+    const value = history.filter(({ operation }) => operation._tag === "Add").length
+    const read = ["p0", { _tag: "Read" }, { _tag: "ReadOk", value }] as const
+    const late = inSequence([read, ["p0", { _tag: "Add", amount: 1 }, { _tag: "AddOk" }], read], 1e6)
+    expect(verdictOf(counter.object, [...history, ...late], consistency)).toMatchObject({ core: late })
+  })
+
+  it("confirms reads that are too stale for the recorded times to help", () => {
+    const { object, operationOf } = store(1, 3)
+    const history = laggingHistory({ object, operationOf, clients: 5, count: 500, lag: 5 })
+      .toSorted((one, other) => one.process.localeCompare(other.process))
+    const byClient = inSequence(history.map(({ operation, outcome, process }) => [process, operation, Object(outcome).result]))
+    expect(verdictOf(object, byClient, consistency).verdict).toBe("consistent")
   })
 
   it("finds a violation within one of many partitions that share their clients", () => {

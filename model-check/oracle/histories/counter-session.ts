@@ -1,0 +1,30 @@
+/**
+ * Refutes the history of a counter that only grows by one process's results alone. Under sequential and causal
+ * consistency, a process never sees less than it has seen before, plus its own additions since. The general search would
+ * first try every order of the other processes' additions.
+ *
+ * @module
+ */
+import { nextStates } from "../../../src/history/transitions.ts"
+import type { Criterion } from "./consistency.ts"
+import { countAfter, isCounter, withMonotonicity, withUnseenAdditions } from "./counters.ts"
+import { answerOf, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
+
+/**
+ * The operations of a process from one result that shows the count to the next, if that one is too low.
+ *
+ * @param operations - in invocation order.
+ */
+export const decreasingSession = ({ object }: Criterion, operations: Operations): Operations | undefined => {
+  const relaxed = isCounter(object) ? withUnseenAdditions(withMonotonicity(object, operations)) : undefined
+  if (relaxed === undefined) return undefined
+  const sessions = new Map<string, { count: unknown; since: Array<RecordedOperation> }>()
+  for (const recorded of operations.filter(isCompleted)) {
+    const session = sessions.getOrInsertComputed(recorded.process, () => ({ count: relaxed.initial, since: [] }))
+    session.since.push(recorded)
+    session.count = nextStates(relaxed, session.count, recorded.operation, answerOf(recorded)).at(0)
+    if (session.count === undefined) return session.since
+    if (countAfter(recorded) !== undefined) session.since = [recorded]
+  }
+  return undefined
+}
