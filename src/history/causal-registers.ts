@@ -22,6 +22,10 @@ interface Write {
   readonly rank: number
   /** The vector clock of the writes that precede it at its own replica, and therefore at every replica. */
   readonly before: Int32Array
+  /** The same at the replica that is being saturated. It is `before` itself, unless it exceeds that. */
+  local: Int32Array
+  /** The last pass over that replica in which `local` advanced. */
+  changedIn: number
 }
 
 /** A write, or a read of the write `seen` (`undefined` for the initial value). */
@@ -59,31 +63,34 @@ const saturateReplica = (
   writes: ReadonlyArray<ReadonlyArray<Write>>,
   hasTime: () => boolean,
 ): boolean | Write | Step => {
-  /** The vector clocks of other processes' writes at this replica, where they exceed the global ones. */
-  const localClocks = new Map<Write, Int32Array>()
-  const before = (write: Write): Int32Array => localClocks.get(write) ?? write.before
+  for (const own of writes) {
+    for (const write of own) {
+      write.local = write.before
+      write.changedIn = 0
+    }
+  }
+  let [pass, lastChange] = [0, 0]
   /** Adds a write and its predecessors to a vector clock. */
   const add = (vector: Int32Array, write: Write): void => {
-    const clock = before(write)
+    const clock = write.local
     for (let of = 0; of < vector.length; of++) vector[of] = Math.max(vector[of], clock[of])
     vector[write.process] = Math.max(vector[write.process], write.rank + 1)
   }
   let hasAdvanced = false
   while (hasTime()) {
     const reached = new Int32Array(writes.length)
-    /** The writes that gained predecessors in this round. */
-    let changed = new Set<Write>()
+    pass++
     const addEdge = (write: Write, earlier: Write): void => {
-      const known = before(write)
-      const wanted = before(earlier)
+      const known = write.local
+      const wanted = earlier.local
       let of = 0
       while (of < known.length && wanted[of] <= known[of]) of++
       if (of === known.length && earlier.rank < known[earlier.process]) return
-      changed.add(write)
+      write.changedIn = lastChange = pass
       // What precedes an own write here precedes it everywhere. For the writes of others it holds only at this replica.
       if (write.process === process) hasAdvanced = true
-      else if (known === write.before) localClocks.set(write, known.slice())
-      add(before(write), earlier)
+      else if (known === write.before) write.local = known.slice()
+      add(write.local, earlier)
     }
     for (const step of steps) {
       const { others, seen, write } = step
@@ -104,21 +111,20 @@ const saturateReplica = (
         }
       }
     }
-    if (changed.size === 0) return hasAdvanced
-    while (changed.size > 0 && hasTime()) {
-      const earlier = changed
-      changed = new Set()
+    if (lastChange < pass) return hasAdvanced
+    while (lastChange === pass && hasTime()) {
+      const previous = pass++
       // Ranks approximate the causal order, so one pass carries a change along a whole chain of writes.
       for (let rank = 0, ranks = reached.reduce((max, count) => Math.max(max, count), 0); rank < ranks; rank++) {
         for (let process = 0; process < reached.length; process++) {
           if (rank >= reached[process]) continue
           const write = writes[process]?.[rank]
           for (let of = 0; of < writes.length; of++) {
-            const last = writes[of]?.[before(write)[of] - 1]
-            if (last !== undefined && (earlier.has(last) || changed.has(last))) addEdge(write, last)
+            const last = write.local[of] === 0 ? undefined : writes[of][write.local[of] - 1]
+            if (last !== undefined && last.changedIn >= previous) addEdge(write, last)
           }
           // The write precedes itself.
-          if (before(write)[process] > rank) return write
+          if (write.local[process] > rank) return write
         }
       }
     }
@@ -178,7 +184,8 @@ export const checkCausalRegisters = (
       // A pending write that no read observed can be omitted.
       if (sources.has(number) || (recorded.answer === undefined && !seen.has(number))) continue
       const own = writes[process]
-      const write = { process, rank: own.length, before: new Int32Array(threads.length) }
+      const before = new Int32Array(threads.length)
+      const write = { process, rank: own.length, before, local: before, changedIn: 0 }
       write.before[process] = own.length
       own.push(write)
       partOf(recorded)[process]?.push(write)

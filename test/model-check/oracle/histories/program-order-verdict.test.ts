@@ -204,7 +204,9 @@ describe.each([["sequential", 8], ["causal", 6]] as const)("%s consistency", (co
     const { object, operationOf } = store(1, 3)
     const history = laggingHistory({ object, operationOf, clients: 5, count: 500, lag: 5 })
       .toSorted((one, other) => one.process.localeCompare(other.process))
-    const byClient = inSequence(history.map(({ operation, outcome, process }) => [process, operation, Object(outcome).result]))
+    const byClient = inSequence(
+      history.map(({ operation, outcome, process }) => [process, operation, Object(outcome).result]),
+    )
     expect(verdictOf(object, byClient, consistency).verdict).toBe("consistent")
   })
 
