@@ -93,7 +93,7 @@ export const explore = (send: SendRequest, start: StartingPoint, sharing: Sharin
   part("copy").textContent = sharing.copy
   copyOnClick(part("copy"), part("share"))
   copyOnClick(part("copy-test"), part("test"))
-  for (const id of ["play", "copy"]) part(id).disabled = false
+  for (const id of ["play", "copy", "find-button"]) part(id).disabled = false
   onSearch((expression) => navigator.find({ expression }))
   listenToKeyboard(navigator)
   keepLatestStepInView()
