@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { HashSet, Schema } from "effect"
+import { Schema } from "effect"
 import { encode } from "../../model/values/encoding.ts"
 import { withCompactForm } from "../compact-form.ts"
 import { Fingerprinted, withMember, withText } from "../fingerprinted.ts"
@@ -69,23 +69,42 @@ const growOnlySetOver = <S>(
   return object
 }
 
-type Members = Fingerprinted<HashSet.HashSet<string>> | null
+/** The newest member of a set, which links to the others. */
+interface Newest {
+  readonly member: string
+  readonly size: number
+  readonly previous: Newest | undefined
+}
 
-const membersIn = (set: Members): HashSet.HashSet<string> =>
-  set === null ? HashSet.empty() : Fingerprinted.contentsOf(set)
+type Members = Fingerprinted<Newest> | null
 
-/** A set in which an add does not copy the members. */
-const compactSet = (): NondeterministicObject<Members, GrowOnlySetOperation, GrowOnlySetResult> =>
-  growOnlySetOver<Members>({
+const newestIn = (set: Members): Newest | undefined => set === null ? undefined : Fingerprinted.contentsOf(set)
+
+/**
+ * A set in which an add copies nothing. A persistent hash table would take a kilobyte for each state, which the memory limit
+ * of a search could not see.
+ */
+const compactSet = (): NondeterministicObject<Members, GrowOnlySetOperation, GrowOnlySetResult> => {
+  /** By member: its lowest position in any state, below which no list needs to be searched for it. */
+  const lowest = new Map<string, number>()
+  return growOnlySetOver<Members>({
     empty: null,
-    sizeOf: (set) => HashSet.size(membersIn(set)),
-    membersOf: membersIn,
-    added: (set, member) =>
-      HashSet.has(membersIn(set), member) ? set : new Fingerprinted(
-        withMember(set?.fingerprint ?? 1n, withText(0n, member)),
-        HashSet.add(membersIn(set), member),
-      ),
+    sizeOf: (set) => newestIn(set)?.size ?? 0,
+    *membersOf(set) {
+      for (let at = newestIn(set); at !== undefined; at = at.previous) yield at.member
+    },
+    added: (set, member) => {
+      const previous = newestIn(set)
+      const size = (previous?.size ?? 0) + 1
+      const from = Math.min(size, lowest.get(member) ?? size)
+      for (let at = previous; at !== undefined && at.size >= from; at = at.previous) {
+        if (at.member === member) return set
+      }
+      lowest.set(member, from)
+      return new Fingerprinted(withMember(set?.fingerprint ?? 1n, withText(0n, member)), { member, size, previous })
+    },
   })
+}
 
 /**
  * The specification of a grow-only set (G-Set) that starts empty, as in Jepsen's set tests. Its state is the sorted

@@ -76,8 +76,8 @@ const put = (...times: [number, number]) => entry({ _tag: "Enqueue", value: 0 },
 const take = (...times: [number, number]) => entry({ _tag: "Dequeue" }, { _tag: "DequeueOk", value: 0 }, ...times)
 
 it("lets the later of two equal dequeues go first if an empty one must fit between them", () => {
-  const entries = [put(0, 0), take(1, 9), entry({ _tag: "Dequeue" }, { _tag: "Empty" }, 2, 4), put(3, 4), take(5, 6)]
-  expect(checkByMatching(queue(), entries, Infinity)).toEqual({ order: [0, 1, 2, 3, 4] })
+  const entries = [put(0, 0), take(1, 9), entry({ _tag: "Dequeue" }, { _tag: "Empty" }, 2, 8), put(3, 4), take(5, 6)]
+  expect(checkByMatching(queue(), [...entries, put(4, 4)], Infinity)).toEqual({ order: [0, 1, 2, 3, 5, 4] })
 })
 
 it("leaves a malformed result, a user's queue and a search beyond its limit undecided", () => {
