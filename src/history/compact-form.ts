@@ -1,6 +1,7 @@
 /**
  * A search keeps every state that it reaches, so states that grow with the history take quadratic time and memory. A
- * built-in object may therefore have a *compact form*: an object with the same results, whose states stay small.
+ * built-in object may therefore have a *compact form*: an object with the same results, whose states stay small. It
+ * may also have hints for the search that a user's copy of the object must not inherit.
  *
  * @module
  */

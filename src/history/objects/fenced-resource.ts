@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { withCompactForm } from "../compact-form.ts"
 import type { GuardedObject } from "../guarded-object.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
@@ -54,14 +55,18 @@ export type FencedResourceResult = typeof FencedResourceResult.Type
  *
  * @category Locks
  */
-export const fencedResource = (): SequentialObject<number, FencedResourceOperation, FencedResourceResult> =>
-  withOperationSchemas<SequentialObject<number, FencedResourceOperation, FencedResourceResult> & GuardedObject>(
-    { operations: FencedResourceOperation.cases, results: FencedResourceResult.cases },
-    {
-      initial: -Infinity,
-      isTooLate: (greatest: number, { token }: FencedResourceOperation, result: FencedResourceResult) =>
-        result?.accepted === true && token < greatest,
-      isRejection: (result: FencedResourceResult) => result?.accepted === false,
-      apply: (greatest, { token }) => [Math.max(greatest, token), { _tag: "AccessOk", accepted: token >= greatest }],
-    },
-  )
+export const fencedResource = (): SequentialObject<number, FencedResourceOperation, FencedResourceResult> => {
+  const schemas = { operations: FencedResourceOperation.cases, results: FencedResourceResult.cases }
+  const object: ReturnType<typeof fencedResource> = {
+    initial: -Infinity,
+    apply: (greatest, { token }) => [Math.max(greatest, token), { _tag: "AccessOk", accepted: token >= greatest }],
+  }
+  // Only the compact form has the hints, since they may be wrong for a copy with another `apply`.
+  const withHints = (): typeof object & GuardedObject => ({
+    ...object,
+    isTooLate: (greatest: number, { token }: FencedResourceOperation, result: FencedResourceResult) =>
+      result?.accepted === true && token < greatest,
+    isRejection: (result: FencedResourceResult) => result?.accepted === false,
+  })
+  return withCompactForm(() => withOperationSchemas(schemas, withHints()), withOperationSchemas(schemas, object))
+}
