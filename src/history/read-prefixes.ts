@@ -25,7 +25,7 @@ const UNSEEN: Prefix = [0, 0, 0]
 export const readPrefixes = (
   { append, clear, initial, read, write }: Registers,
   entries: ReadonlyArray<Access>,
-): SequentialObject<State, any, any> & GuardedObject => {
+): SequentialObject<State, any, any> & Pick<GuardedObject, "looksFarAhead"> => {
   const values = entries.map(({ answer }) => answer?.result.value)
   const seen = [...new Set(values.filter((value) => typeof value === "string"))].toSorted()
   const places = new Map(seen.map((text, place) => [text, place]))

@@ -62,7 +62,7 @@ export const fencedResource = (): SequentialObject<number, FencedResourceOperati
     apply: (greatest, { token }) => [Math.max(greatest, token), { _tag: "AccessOk", accepted: token >= greatest }],
   }
   // Only the compact form has the hints, since they may be wrong for a copy with another `apply`.
-  const withHints = (): typeof object & GuardedObject => ({
+  const withHints = (): typeof object & Pick<GuardedObject, "isRejection"> => ({
     ...object,
     isTooLate: (greatest: number, { token }: FencedResourceOperation, result: FencedResourceResult) =>
       result?.accepted === true && token < greatest,

@@ -104,7 +104,7 @@ slow("a witness of a backlog keeps program order although the clock is coarse", 
   }
   for (let seed = 0; seed < 5; seed++) {
     const history = historyOf(subject, { seed, count: 400, clients: 3, values: 3, tick: 4 })
-    const verdict = judge(queue(), history, { bytes: 2 ** 23 })
+    const verdict = judge(subject.object, history, { bytes: 2 ** 23 })
     const byProcess = (operations: typeof history) => Map.groupBy(operations, ({ process }) => process)
     expect(verdict.verdict === "consistent" && byProcess(verdict.witnesses[0])).toEqual(byProcess(history))
   }
