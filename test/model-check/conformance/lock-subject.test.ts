@@ -88,7 +88,7 @@ describe("a store", () => {
     expect((await checkLock({ ...lock, store: promised }, QUICK)).verdict).toBe("passed")
   })
 
-  slow("is one server if it has methods, even if it contains a pool", async () => {
+  it("is one server if it has methods, even if it contains a pool", async () => {
     const { verdict } = await checkOptimisticLock({
       sharedClient: false,
       store: () => ({
