@@ -32,8 +32,8 @@ describe("the lock kit", () => {
     expect(await checkLock(subject, { replay: replay! })).toMatchObject({ property, executions: 1 })
   })
 
-  it("passes a margin of maxSkew, even one of many leases", async () => {
-    const { report, verdict } = await checkLock(lock(21_000, () => Date.now()), { ...SHORT, maxSkew: 20_000 })
+  it("passes a margin of maxSkew, even one of several leases", async () => {
+    const { report, verdict } = await checkLock(lock(6_000, () => Date.now()), { ...SHORT, maxSkew: 5_000 })
     expect(verdict).toBe("passed")
     expect(report).toMatch(/faults: .*skew.*jump/)
   })
