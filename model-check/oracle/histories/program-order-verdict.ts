@@ -20,7 +20,8 @@ import { decreasingSession } from "./counter-session.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { mergedOrder, partitionGroups } from "./partition-groups.ts"
 import { type HistoryCheck, searchPartitions } from "./partition-search.ts"
-import { completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
+import { inRecordedTimes } from "./program-order.ts"
+import { isCompleted, type Operations } from "./recorded-operation.ts"
 import { type Conflict, registerConflict } from "./register-conflict.ts"
 import { runWhile } from "./run-while.ts"
 import { violationOf } from "./violation.ts"
@@ -42,18 +43,12 @@ type Group = readonly [check: HistoryCheck, criterion: Criterion, operations: Op
 /** A sequential witness in which the updates keep their real-time order, if a fast search finds one. */
 const laggingWitness = ([{ bytes, hasTime }, { object, threadsOf }, operations]: Group): Operations | undefined => {
   const { recorded, threads } = threadsOf(operations, { has: isCompleted }, undefined)
-  const timed = (from: (one: RecordedOperation) => number) => {
-    const all = recorded.values()
-    return threads.map((thread) =>
-      thread.map((entry) => {
-        const one = all.next().value!
-        return { ...entry, invoked: from(one), returned: completedAt(one) }
-      })
-    )
-  }
-  const earliest = ({ invoked, operation }: RecordedOperation) => object.isQuery?.(operation) ? -Infinity : invoked
-  const order = ("apply" in object ? linearizeJointly(object, timed(earliest), hasTime) : undefined) ??
-    orderWithLaggingReads(object, timed(({ invoked }) => invoked), bytes, hasTime)
+  const timed = inRecordedTimes({ recorded, threads })
+  const stale = timed.map((thread) =>
+    thread.map((entry) => object.isQuery?.(entry.operation) ? { ...entry, invoked: -Infinity } : entry)
+  )
+  const order = ("apply" in object ? linearizeJointly(object, stale, hasTime) : undefined) ??
+    orderWithLaggingReads(object, timed, bytes, hasTime)
   return order?.map((entry) => recorded[entry])
 }
 

@@ -32,6 +32,17 @@ export const keepsProgramOrder = (threads: Entries, order: ReadonlyArray<number>
   return tiesIn(threads).every(([earlier, later]) => places[earlier] <= places[later])
 }
 
+/** The entries with the recorded intervals of their operations, in place of those that a consistency model gave them. */
+export const inRecordedTimes = ({ recorded, threads }: Omit<Threads, "operations">): Entries => {
+  const operations = recorded.values()
+  return threads.map((thread) =>
+    thread.map((entry) => {
+      const operation = operations.next().value!
+      return { ...entry, invoked: operation.invoked, returned: completedAt(operation) }
+    })
+  )
+}
+
 /** An order in which a history may be listed, with the position of each operation in it. */
 export interface Listing {
   readonly by: "invocation" | "completion"

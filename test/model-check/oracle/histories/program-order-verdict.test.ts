@@ -4,6 +4,7 @@ import { criterionOf, type JudgedObject } from "../../../../model-check/oracle/h
 import { partitionGroups } from "../../../../model-check/oracle/histories/partition-groups.ts"
 import type { HistoryCheck } from "../../../../model-check/oracle/histories/partition-search.ts"
 import { verdictInProgramOrder } from "../../../../model-check/oracle/histories/program-order-verdict.ts"
+import { inRecordedTimes } from "../../../../model-check/oracle/histories/program-order.ts"
 import { isCompleted, type Operations } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { registerConflict } from "../../../../model-check/oracle/histories/register-conflict.ts"
 import {
@@ -16,6 +17,7 @@ import {
   setOfValues,
   sharedCounter,
 } from "../../../../model-check/oracle/index.ts"
+import { orderWithLaggingReads } from "../../../../src/history/lagging-reads.ts"
 import { isSameValue } from "../../../../src/model/values/encoding.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { type Lagging, laggingHistory } from "./lagging-history.ts"
@@ -114,8 +116,8 @@ const texts: Workload = {
   },
 }
 
-/** A short lagging history in which some results are replaced by those of a state that another update leaves. */
-const shortHistories = (workloads: ReadonlyArray<Workload>, count: number) =>
+/** A lagging history in which some results are replaced by those of a state that another update leaves. */
+const corrupted = (workloads: ReadonlyArray<Workload>, count: number) =>
   fc.record({
     workload: fc.constantFrom(...workloads),
     seed: fc.noBias(fc.integer({ min: 1, max: 2 ** 31 - 2 })),
@@ -138,7 +140,7 @@ describe.each([["sequential", 8], ["causal", 6]] as const)("%s consistency", (co
     const workloads = [store(1), store(2), store(3), store(2, 2), swaps(1), swaps(2), counter, set(2), texts]
     const seen = { lagging: 0, inconsistent: 0, conflicts: 0, split: 0 }
     await fc.assert(
-      fc.property(shortHistories(workloads, count), ({ history, object }) => {
+      fc.property(corrupted(workloads, count), ({ history, object }) => {
         const verdict = verdictOf(object, history, consistency)
         expect(verdict.verdict).toBe(isConsistent(object, history, consistency) ? "consistent" : "inconsistent")
         const [check, criterion, happened] = setUp(object, history, consistency)
@@ -228,6 +230,20 @@ describe.each([["sequential", 8], ["causal", 6]] as const)("%s consistency", (co
     expect(verdict).toMatchObject({ core: expect.arrayContaining([...late]) })
     expect(verdict.verdict === "inconsistent" && verdict.core.length).toBeLessThan(5)
   })
+})
+
+it("repairs its guesses of lagging reads into valid witnesses, in histories too long for brute force", async () => {
+  const seen = { lagging: 0 }
+  await fc.assert(
+    fc.property(corrupted([store(2), store(3, 3), swaps(2), counter, set(3)], 40), ({ history, object }) => {
+      const [, { threadsOf }, happened] = setUp(object, history, "sequential")
+      const { recorded, threads } = threadsOf(happened, { has: isCompleted }, undefined)
+      const order = orderWithLaggingReads(object, inRecordedTimes({ recorded, threads }), Infinity, () => true)
+      if (order !== undefined && judge(object, history).verdict === "inconsistent") seen.lagging++
+      return order === undefined || isWitness(object, history, order.map((entry) => recorded[entry]))
+    }),
+    reaching(200, { lagging: 20 }, () => seen),
+  )
 })
 
 describe("a history whose keys are each consistent", () => {
