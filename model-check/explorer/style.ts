@@ -92,7 +92,7 @@ const PANELS = `
 
 const STATE = `
 #summary { overflow-x: auto }
-#summary:empty + details > summary { display: none }
+#summary:empty, #summary:empty + details > summary { display: none }
 #summary table { border-collapse: collapse; width: 100%; margin-bottom: .75rem; font-size: .9rem }
 #summary :is(th, td) { text-align: left; padding: .3rem .4rem; border-bottom: 1px solid var(--line) }
 #summary td { overflow-wrap: break-word; max-width: 16rem }
