@@ -119,7 +119,7 @@ it.each([["loss", "blocks"], ["duplication", "unsafe"], [undefined, "safe"]])(
 it("shows on the page which assumption a cell breaks, with its counterexample", () => {
   const section = faultMatrixSection({ name: "commit/two-phase-commit" })!.markup
   expect(section).toMatch(
-    /1\. coordinator stops<\/th><td><b class="blocks">blocks<\/b><i [^>]*>.<\/i><a href="#assumption-1-A">/,
+    /1\. coordinator stops<\/th><td data-label="unordered"><b class="blocks">blocks<\/b><i [^>]*>.<\/i><a href="#assumption-1-A">/,
   )
   expect(section).toContain("<li>coordinator crashes permanently</li>")
 })
