@@ -95,7 +95,10 @@ class Run {
       else if (heads.push(head) === 1 || head.returned < due!.returned) due = head
     }
     if (due === undefined) return this.#waiting.length > 0
-    const ready = heads.filter(({ invoked }) => invoked <= due.returned)
+    // An update runs before its point only if the step that is due may need it.
+    const ready = heads.filter(({ invoked, partition, point }) =>
+      (partition === due.partition ? invoked : point) <= due.returned
+    )
     let first: Step | undefined
     for (const head of ready) if ((first === undefined || head.point < first.point) && this.#matches(head)) first = head
     if (first === undefined) this.#repair(due, ready)

@@ -307,5 +307,5 @@ slow("a stale result is named under causal consistency", () => {
     [write(1), write(2), read],
     "causal",
   )
-  expect(verdict.isCoreMinimal).toBe(false)
+  expect(verdict.isCoreMinimal).toBe(true)
 })
