@@ -269,7 +269,7 @@ export function* workloadEvents(
   }
   yield* until(0.9 * count)
   const right = interlude.map((operation) => perform(sessions[0], operation, 0))
-  for (const [at, result] of (isViolated ? right.with(-1, wrong(right)) : right).entries()) {
+  for (const [at, result] of (isViolated ? [...right.slice(0, -1), wrong(right)] : right).entries()) {
     yield { process: "p0", _tag: "Invoked", operation: interlude[at] }
     yield { process: "p0", _tag: "Ok", result }
   }

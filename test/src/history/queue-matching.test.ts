@@ -92,7 +92,7 @@ it("leaves a malformed result, a user's queue and a search beyond its limit unde
 
 it.each([false, true])("decides a backlog of repeated values from concurrent clients; violated: %s", (isViolated) => {
   const events = workloadEvents(WORKLOADS["queue, backlog, 5 values"], { count: 1_000, clients: 3, isViolated })
-  expect(judge(queue(), operationsOf(events), { bytes: 2 ** 23 }).verdict).toBe(
+  expect(judge(queue() as Spec, operationsOf(events), { bytes: 2 ** 23 }).verdict).toBe(
     isViolated ? "inconsistent" : "consistent",
   )
 })
