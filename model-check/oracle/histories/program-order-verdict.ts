@@ -28,8 +28,6 @@ import { violationOf } from "./violation.ts"
 
 /** The general search decides this many operations immediately, and also finds their longest valid order. */
 const FEW_OPERATIONS = 12
-/** Clients that get new names after timeouts make vector clocks long, but only a few of them occur in a short stretch. */
-const MANY_PROCESSES = 64
 
 /** Limits an attempt to linear time. Unlike a duration, a count of calls gives the same verdict in every run. */
 const briefly = ({ length }: Operations, hasTime: () => boolean): () => boolean => {
@@ -101,15 +99,9 @@ const consistentBy = (witness: Operations | undefined): HistoryVerdict<any, any>
   witness && { verdict: "consistent", witnesses: [witness] }
 
 /** The verdict on one group, if a shortcut finds it. The cheaper ones come first. */
-const shortcut = (group: Group): HistoryVerdict<any, any> | undefined => {
-  const lagging = laggingWitness(group)
-  if (lagging !== undefined) return consistentBy(lagging)
-  const local = () => registerViolation(group, "stretches") ?? counterViolation(group)
-  const causal = () => consistentBy(causalWitness(group))
-  const hasManyProcesses = new Set(group[2].map(({ process }) => process)).size > MANY_PROCESSES
-  return (hasManyProcesses ? local() ?? causal() : causal() ?? local()) ?? registerViolation(group, "whole") ??
-    partitionViolation(group)
-}
+const shortcut = (group: Group): HistoryVerdict<any, any> | undefined =>
+  consistentBy(laggingWitness(group)) ?? registerViolation(group, "stretches") ?? counterViolation(group) ??
+    consistentBy(causalWitness(group)) ?? registerViolation(group, "whole") ?? partitionViolation(group)
 
 /**
  * The verdict under a criterion that `isProgramOrder`.

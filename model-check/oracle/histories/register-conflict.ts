@@ -84,18 +84,18 @@ const isRefuted = (
 ): boolean => {
   if (results.some(({ sources }) => sources?.length === 0)) return true
   const all = withSources(results, false)
-  if (isCausal) {
-    const answers = new Set(results.map(({ recorded }) => recorded))
-    const { threads } = threadsOf(all.map(({ recorded }) => recorded), answers, undefined)
-    return "apply" in object && "wrong" in (checkCausalRegisters(object, threads, hasTime) ?? {})
-  }
   const known = new Set(results)
   const places = new Map<Access | null, number>(all.map((access, place) => [access, place])).set(null, INITIAL_WRITE)
   const accesses = all.map((access) => {
     const { isWrite, recorded: { process }, register, sources } = access
     return { process, register, isWrite, source: sources && known.has(access) ? places.get(sources[0]) : undefined }
   })
-  return hasOrderCycle(accesses, bytes, hasTime)
+  // A causal violation is a sequential one too, and that check is the faster.
+  if (!hasOrderCycle(accesses, bytes, hasTime)) return false
+  if (!isCausal) return true
+  const answers = new Set(results.map(({ recorded }) => recorded))
+  const { threads } = threadsOf(all.map(({ recorded }) => recorded), answers, undefined)
+  return "apply" in object && "wrong" in (checkCausalRegisters(object, threads, hasTime) ?? {})
 }
 
 /** Results that conflict, and all operations that can affect whether some of them do. */
