@@ -247,19 +247,18 @@ describe("touchstone judge", () => {
   slow("exits with 2 when a limit is reached", async () => {
     const many = Array.from(
       { length: 40 },
-      (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Enqueue", value: value % 20 } }),
+      (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Add", amount: 2 ** value } }),
     )
-    const responses = many.map((_, value) => event(`p${value}`, "Ok", { result: { _tag: "EnqueueOk" } }))
-    // Concurrent enqueues of duplicate values can be ordered arbitrarily, and only the final dequeue refutes each
-    // order.
+    const responses = many.map((_, value) => event(`p${value}`, "Ok", { result: { _tag: "AddOk" } }))
+    // Each subset of the concurrent additions has its own sum, and only the final read refutes each order.
     const hard = file(
       "hard.jsonl",
       ...many,
       ...responses,
-      event("q", "Invoked", { operation: { _tag: "Dequeue" } }),
-      event("q", "Ok", { result: { _tag: "Empty" } }),
+      event("q", "Invoked", { operation: { _tag: "Read" } }),
+      event("q", "Ok", { result: { _tag: "ReadOk", value: 0 } }),
     )
-    const { status, stdout } = await touchstone("judge", hard, "--as", "queue", "--max-seconds", "0.2")
+    const { status, stdout } = await touchstone("judge", hard, "--as", "counter", "--max-seconds", "0.2")
     expect(status).toBe(2)
     expect(stdout).toContain("the time limit was reached")
   })
