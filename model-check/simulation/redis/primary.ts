@@ -10,11 +10,17 @@ import { counted } from "../../report/text/count.ts"
 import type { Actor, Lane, PendingMessage } from "../base/actor.ts"
 import type { Controller } from "../remote/controller.ts"
 import type { Replicated } from "../scheduling/failovers.ts"
-import type { Backend } from "./backend.ts"
 import { nameOf, waitOf } from "./commands.ts"
 import type { Command } from "./driver.ts"
+import type { Scripts } from "./scripts.ts"
 import type { Server } from "./server.ts"
 import type { Effect, Image } from "./undo-log.ts"
+
+/** The part of `backend.ts` that is needed here. */
+interface Backend {
+  readonly scripts: Scripts
+  enqueue(job: () => Promise<unknown>, settled: () => void): void
+}
 
 /** A connection that writes. */
 export interface Writer {

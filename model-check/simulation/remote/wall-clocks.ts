@@ -6,10 +6,27 @@
  *
  * @module
  */
-import type { Actor } from "../base/actor.ts"
+import type { Actor, Environment } from "../base/actor.ts"
+import type { SimulatedFault } from "../base/simulated-fault.ts"
 import { captureStack, placeIn } from "../base/source-place.ts"
-import type { Controller } from "./controller.ts"
-import { owningProgram } from "./program.ts"
+import type { Trace } from "../reporting/trace.ts"
+import type { Agenda } from "../scheduling/agenda.ts"
+
+/** The part of an execution that is needed here. */
+interface Network extends Environment {
+  readonly agenda: Agenda
+  readonly trace: Trace | undefined
+  readonly isSetUp: boolean
+  pick(count: number, fault: SimulatedFault["kind"]): number
+  injected(kind: SimulatedFault["kind"], target: string): void
+}
+
+/** Tells where code runs. */
+interface Machines {
+  readonly isNode: (actor: Actor) => boolean
+  /** The program to which the running code belongs, if any. */
+  readonly owningProgram: () => { readonly isStarted: boolean; readonly name: string | undefined } | undefined
+}
 
 const LOADED = "the loaded program"
 
@@ -40,17 +57,17 @@ export class WallClocks {
   setupChoices = 0
   /** Describes the first reading of the scenario itself, which has the right time. Only a traced execution has it. */
   scenarioReading: string | undefined
-  readonly #network: Controller
-  readonly #isNode: (actor: Actor) => boolean
+  readonly #network: Network
+  readonly #machines: Machines
   /** By the name of their machine, which outlives a crash. */
   readonly #clocks = new Map<string, Clock>()
   /** The offset of every wrong clock, or 0 before the first fault. */
   #error = 0
   #reader: Reader | undefined
 
-  constructor(network: Controller, isNode: (actor: Actor) => boolean) {
+  constructor(network: Network, machines: Machines) {
     this.#network = network
-    this.#isNode = isNode
+    this.#machines = machines
   }
 
   get hasFailed(): boolean {
@@ -134,11 +151,11 @@ export class WallClocks {
   #machineOf(actor: Actor): string | undefined {
     const { isReliable, kind, name, service } = actor
     if (kind === "remote" && service === undefined) return undefined
-    const program = kind === "scenario" || service !== undefined ? owningProgram() : undefined
+    const program = kind === "scenario" || service !== undefined ? this.#machines.owningProgram() : undefined
     if (program?.isStarted) return program.name
     if (kind === "scenario") return program && LOADED
     const isFake = isReliable && service !== undefined
-    if (this.isShared && !isFake && !this.#isNode(actor)) return LOADED
+    if (this.isShared && !isFake && !this.#machines.isNode(actor)) return LOADED
     return isReliable ? undefined : service ?? name
   }
 }

@@ -221,7 +221,7 @@ describe("a lock with WAIT", () => {
     await expect.poll(() => replica.admin.wait(1, 100), { timeout: 60_000 }).toBe(1)
     // As when the name of an endpoint is given another address.
     first.options.port = replica.port
-    await primary.admin.client("KILL", "TYPE", "normal")
+    await primary.admin.call("CLIENT", "KILL", "TYPE", "normal")
     return Number(await isFirstHolder) + Number(await take(replica.admin, "b"))
   }
 

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { expect, it } from "vitest"
+import { project } from "../../../model-check/simulation/project.ts"
 import { useServers } from "./servers.ts"
 import { LEASE, tryPermit } from "./skewed-semaphore.ts"
 
@@ -33,6 +34,19 @@ it.each([[LEASE / 2, "holds"], [2 * LEASE, "violated"]])(
     expect([await inPlainNode(0), await inPlainNode(maxSkew)]).toEqual([true, verdict === "violated"])
   },
 )
+
+it("lets the setup seed a key after a started program has read its clock", async () => {
+  const url = project({ "main.js": `Date.now(); (await import("node:http")).createServer().listen(0)` })
+  const { faults, verdict, warnings } = await explore(async (world) => {
+    await world.start(url)
+    await real.keys.set("page", "old", "PX", 60_000)
+    world.process("a", async () => {
+      const redis = newRedis()
+      expect([await redis.get("page"), await sleep(60_000).then(() => redis.get("page"))]).toEqual(["old", null])
+    }, { reliable: true })
+  }, { faults: { skew: 1, maxSkew: 200, late: 0 } })
+  expect([verdict, faults, warnings]).toEqual(["holds", { skew: 2 }, undefined])
+})
 
 it.each([["$1::timestamptz", "violated"], ["now()", "holds"]])(
   "a lease of PostgreSQL on %s %s",
