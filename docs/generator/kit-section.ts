@@ -145,15 +145,30 @@ run \`npx vitest run\`.`),
   )
 }
 
-const kitMarkdown = ({ anchor, guide, name }: Kit, urlOfGuide: (path: string) => string): string =>
-  `[\`${name}\`](${urlOfGuide(guide)}#${anchor}) tests any implementation against the specification.`
+/** The start of the sentence with which a page refers to the faults that a kit tries only on request. */
+const FAULTS_ON_REQUEST: { readonly [page: string]: string } = {
+  "lock/pessimistic-lock": "On request, it also tries",
+  "replication/failover": "Code that only uses a replicated store can be tested under",
+}
+
+const kitMarkdown = (page: string, { anchor, guide, name }: Kit, urlOfGuide: (path: string) => string): string => {
+  const kit = `[\`${name}\`](${urlOfGuide(guide)}#${anchor}) tests any implementation against the specification.`
+  if (!(page in FAULTS_ON_REQUEST)) return kit
+  const url = urlOfGuide("docs/simulating-databases.md")
+  const faults = `[a failover of Redis](${url}#a-failover-of-redis) and [wrong clocks](${url}#wrong-clocks)`
+  return `${kit} ${FAULTS_ON_REQUEST[page]} ${faults}.`
+}
 
 const TITLE = "Test your implementation"
 
 /** The section of a Markdown page on testing an implementation. The kit's example is in its guide. */
 export const markdownKit = (subject: Pick<Subject, "name">): string => {
   const [kit, port] = [kitOf(subject), portMarkdown(subject.name, urlOf)]
-  return headed(`## ${TITLE}`, kit === undefined ? "" : kitMarkdown(kit, urlOf), port && collapsed(PORT, port))
+  return headed(
+    `## ${TITLE}`,
+    kit === undefined ? "" : kitMarkdown(subject.name, kit, urlOf),
+    port && collapsed(PORT, port),
+  )
 }
 
 /** The same section on the site, if the subject has a kit or an example of an oracle. */
@@ -163,7 +178,10 @@ export const kitSection = (subject: Pick<Subject, "name">): Section | undefined 
   const parts = [
     ...kit === undefined
       ? []
-      : [proseMarkup(kitMarkdown(kit, urlOfGuide)), folded("A complete test", "", codeMarkup(kit.example))],
+      : [
+        proseMarkup(kitMarkdown(subject.name, kit, urlOfGuide)),
+        folded("A complete test", "", codeMarkup(kit.example)),
+      ],
     ...port === "" ? [] : [folded(PORT, "", `<div class="prose">${proseMarkup(port)}</div>`)],
   ]
   return parts.length === 0 ? undefined : section("test", TITLE, ...parts)

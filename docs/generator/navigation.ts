@@ -58,7 +58,7 @@ export const GUIDES = {
     guide("conformance-clusters", "Kits: clusters", "test my Raft", "test my Paxos", "Go", "Python", "Java", "Rust"),
     guide("model-based-testing", "Porting a reference", "oracle", "correctness oracle", "model-based testing", "MBT"),
     guide("simulation", "Simulation", "DST", "race condition", "interleaving", "virtual time", "swarm testing"),
-    guide("simulating-databases", "Databases, jobs and dates", "PostgreSQL", "Redis", "disposable", "cron"),
+    guide("simulating-databases", "Databases, jobs and clocks", "PostgreSQL", "Redis", "disposable", "cron", "skew"),
     guide(
       "linearizability",
       "Checking histories",

@@ -1,0 +1,46 @@
+/**
+ * Runs the examples of `docs/simulating-databases.md`, before and after their repairs.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import { agrees, patched } from "../../../docs/transcript.ts"
+import { all } from "../../../support/replay.ts"
+import { outputOf } from "../guide-examples.ts"
+import { useServers } from "./servers.ts"
+
+const { real } = useServers()
+
+const guide = readFileSync(new URL("../../../../docs/simulating-databases.md", import.meta.url), "utf8")
+
+/** The code of a file, and the two blocks that follow it: its output, and the diff that repairs it. */
+const example = (file: string) => {
+  const blocks = Array.from(guide.matchAll(/^```(.*)\n([^]*?)^```/gm))
+  const start = blocks.findIndex(([, info]) => info === `js ${file}`)
+  const [code, shown, repair] = blocks.slice(start, start + 3).map(([, , text]) => text)
+  return { code, shown: shown.trimEnd(), repaired: patched(code, repair.trimEnd()) }
+}
+
+const run = (code: string) => outputOf(code, { TEST_REDIS_URL: real.redisUrl, TEST_DATABASE_URL: real.postgresUrl })
+
+/** A kit's pass uses up its budget, so only the nightly run gives it the default one. */
+const brief = (code: string): string =>
+  all ? code : code.replace(/store, client \}(?:, \{(.*)\})?\)/, "store, client }, { effort: 0.2,$1})")
+
+it.each([
+  ["limiter.mjs", /^holds/],
+  ["failover.mjs", /^checkLock passed/],
+  ["clocks.mjs", /^checkLock passed/],
+])("%s fails as the guide shows, until it is repaired", async (file, pass) => {
+  const { code, repaired, shown } = example(file)
+  // A script that is passed with -e has no source lines to report.
+  const lines = shown.replaceAll(/\w+\.mjs:\d+/g, "").split("\n")
+  expect(await run(code)).toSatisfy((output: string) => agrees(lines, output))
+  expect(await run(brief(repaired))).toMatch(pass)
+})
+
+it("failover.mjs still fails with WAIT alone", async () => {
+  const waiting = example("failover.mjs").repaired.replace(` && await redis.get("job") === owner`, "")
+  expect(await run(waiting)).toMatch(/mutualExclusion is violated[^]*fails over[^]*WAIT/)
+})
