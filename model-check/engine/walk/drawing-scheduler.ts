@@ -26,7 +26,7 @@ const FAVOURITES = [2, 3, 4, ALL]
 const PATIENCE = { favourites: 8, walk: 256 }
 
 /** The random settings of a walk. */
-interface Settings {
+export interface Settings {
   readonly random: Random
   /** Each action is listed as often as its weight says. */
   readonly actions: ReadonlyArray<DrawnAction>
@@ -81,15 +81,15 @@ export class DrawingScheduler {
     while (direct.path.length < depth && this.mayContinue && moves());
   }
 
-  /** Draws the settings of a new walk. */
-  prepare(seed: number, depth: number): Settings {
+  /** Draws the settings of a new walk. A uniform walk has no favourite arguments. */
+  prepare(seed: number, depth: number, isUniform = false): Settings {
     const random = this.random = new Random(seed)
     const boost = random.oneOf(BOOSTS)
     const actions: Array<DrawnAction> = []
     for (const action of this.actions.values()) {
       for (let left = random.oneOf(WEIGHTS) * (action.rangesOverSet ? boost : 1); left > 0; left--) actions.push(action)
     }
-    this.#favourites = { seed: ~seed, count: random.oneOf(FAVOURITES) }
+    this.#favourites = { seed: ~seed, count: isUniform ? ALL : random.oneOf(FAVOURITES) }
     return { random, actions, lastFault: random.below(2 * depth) }
   }
 

@@ -9,6 +9,7 @@
  * The turns depend on counted work instead of a clock, so a seed repeats them. The guided walks are those of `swarm`,
  * unless the model has a wide action (`narrowing.ts`). The requested walks then alternate between direct walks of the
  * whole model (`scanning-scheduler.ts`) and guided walks of a sample, if direct walks can check all its properties.
+ * Neither kind tries many different arguments in one state, so the extra walks then draw them uniformly.
  *
  * @module
  */
@@ -38,6 +39,8 @@ const HEAD_START = 250_000
 const MAX_ADVANCE = 2 ** 17
 /** The assumed work of a guided walk, until one has been made. */
 const FIRST_GUESS = 200
+/** Beside a sample, each requested walk pays for one extra walk of the full depth, or for up to this many short ones. */
+const MAX_UNIFORM_WALKS = 8
 
 type IsOpen = (property: string) => boolean
 
@@ -59,6 +62,8 @@ export class PlainFuzzer {
   /** Cleared if direct walks can find nothing, or the compiled model has refuted one. */
   #draws: boolean
   #made = 0
+  /** The number of requested walks that the uniform walks have used up. */
+  #uniformCost = 0
   /**
    * The guided work includes the compilation from the start, so the extra walks of a large model come before that.
    * `steady` is the part that recurs once the caches are warm.
@@ -90,7 +95,8 @@ export class PlainFuzzer {
 
   /** Whether the next walk should be an extra one. */
   get isExtraDue(): boolean {
-    if (!this.#draws || this.isSampled) return false
+    if (!this.#draws) return false
+    if (this.isSampled) return this.#uniformCost < this.#made - 1
     const { extra, guided, steady } = this.#work
     const hasStarted = this.#made > 0
     if (hasStarted ? guided < HEAD_START : !this.#narrowing.isLarge) return false
@@ -107,7 +113,13 @@ export class PlainFuzzer {
     const before = this.#directWork
     const seeks = (property: string): boolean =>
       isOpen(property) && this.#narrowing.whole.properties[property].sought === "counterexample"
-    const walk = this.#directWalk((drawing) => drawing.walk(draw(~seed, this.extraWalks++, 2 ** 32), depth), seeks)
+    const own = draw(~seed, this.extraWalks++, 2 ** 32)
+    if (this.isSampled) {
+      const walk = this.#directWalk((drawing) => this.#scanningWith(drawing).uniformWalk(own, depth), seeks)
+      this.#uniformCost += Math.max(walk.length / depth, 1 / MAX_UNIFORM_WALKS)
+      return walk
+    }
+    const walk = this.#directWalk((drawing) => drawing.walk(own, depth), seeks)
     this.#work.extra += this.#directWork - before + COST.direct.step * (1 + walk.length)
     return walk
   }
@@ -149,11 +161,11 @@ export class PlainFuzzer {
   }
 
   #scanningWalk(seed: number, depth: number, isOpen: IsOpen, prefix?: Prefix): FuzzedWalk {
-    const { size, whole } = this.#narrowing
-    return this.#directWalk(
-      (drawing) => (this.#scanning ??= new ScanningScheduler(whole, drawing, size)).walk(seed, depth, prefix),
-      isOpen,
-    )
+    return this.#directWalk((drawing) => this.#scanningWith(drawing).walk(seed, depth, prefix), isOpen)
+  }
+
+  #scanningWith(drawing: DrawingScheduler): ScanningScheduler {
+    return this.#scanning ??= new ScanningScheduler(this.#narrowing.whole, drawing, this.#narrowing.size)
   }
 
   /** Makes a direct walk, which the compiled model repeats if it appears to decide a property that is sought. */

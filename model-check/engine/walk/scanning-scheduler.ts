@@ -1,5 +1,5 @@
 /**
- * The scheduler for the requested direct walks of a model with a wide action. These walks stand in for guided walks of
+ * The scheduler for the direct walks of a model with a wide action. These walks stand in for guided walks of
  * the whole model, so they must see the same: a step whose guard accepts few combinations, and a deadlock.
  *
  * Each step draws an action, and then arguments until one is enabled. Only if many draws fail is the action scanned
@@ -15,7 +15,7 @@ import { faulty } from "../step/step-kind.ts"
 import { ActionScan } from "./action-scan.ts"
 import { slotFacts } from "./counting-abstraction.ts"
 import type { DirectStep } from "./direct-walker.ts"
-import type { DrawingScheduler } from "./drawing-scheduler.ts"
+import type { DrawingScheduler, Settings } from "./drawing-scheduler.ts"
 import type { DrawnAction } from "./drawn-action.ts"
 import { CONTINUED, STEPS_PER_BURST } from "./fuzzer.ts"
 import { WIDE } from "./narrowing.ts"
@@ -72,7 +72,8 @@ export class ScanningScheduler {
   walk(seed: number, depth: number, given?: Prefix): void {
     const drawing = this.#drawing
     const { direct } = drawing
-    const { actions, lastFault, random } = drawing.prepare(seed, depth)
+    const settings = drawing.prepare(seed, depth)
+    const { random } = settings
     if (this.#archived > ARCHIVED_STEPS) [this.#prefixes, this.#archived] = [new NoveltyArchive(), 0]
     let prefix = given
     for (let picks = random.chance(CONTINUED) ? PICKS : 0; picks > 0; picks--) {
@@ -85,6 +86,28 @@ export class ScanningScheduler {
       if (direct.violated === undefined) direct.attempt(drawing.actions.get(name)!.step(parameters))
     }
     this.#facts()
+    this.#extend(settings, depth, ({ name, parameters }) => {
+      const steps = path.push({ name, parameters })
+      this.#prefixes.remember({ start, path, steps, bursts: Math.ceil(steps / STEPS_PER_BURST) }, this.#facts())
+      this.#archived++
+    })
+  }
+
+  /**
+   * Makes a walk from an initial state, in which all arguments are equally likely. It finds a rare effect of an action
+   * that is usually enabled, and so is never scanned. It throws whatever the model's functions throw.
+   */
+  uniformWalk(seed: number, depth: number): void {
+    const drawing = this.#drawing
+    const settings = drawing.prepare(seed, depth, true)
+    drawing.direct.start(drawing.start = settings.random.below(this.#model.initial.length))
+    this.#extend(settings, depth)
+  }
+
+  /** Takes steps from the current state, until the walk ends. */
+  #extend({ actions, lastFault }: Settings, depth: number, onStep?: (step: DirectStep) => void): void {
+    const drawing = this.#drawing
+    const { direct } = drawing
     while (drawing.mayContinue) {
       const kinds = direct.path.length <= lastFault ? CHANGE | faulty(CHANGE) : CHANGE
       const drawn = this.#next(actions, kinds, false)
@@ -93,9 +116,7 @@ export class ScanningScheduler {
       const step = drawn ?? wayOut
       if (step === undefined || direct.violated !== undefined || direct.path.length >= depth) return
       if (!direct.attempt(step)) return
-      const steps = path.push({ name: step.name, parameters: step.parameters })
-      this.#prefixes.remember({ start, path, steps, bursts: Math.ceil(steps / STEPS_PER_BURST) }, this.#facts())
-      this.#archived++
+      onStep?.(step)
       this.#credit += CREDIT.perStep
     }
   }

@@ -177,6 +177,11 @@ describe("a wide action", () => {
     expect(fuzzed(square(WIDE, next, { low: always((s) => s.n < 4) })).verdict).toBe("violated")
   })
 
+  it.each([0, 1, 2])("finds a rare effect of a step that each walk takes once, with seed %i", (seed) => {
+    const once = square(MIDDLING, (n, x, y) => n === 0 && (x === 7 && y === 9 ? 2 : 1), { low: always((s) => s.n < 2) })
+    expect(fuzzed(once, { walks: MIDDLING ** 2, seed }).verdict).toBe("violated")
+  })
+
   slow("finds a bug behind several particular arguments, by continuing earlier walks", () => {
     const code = [5, 31, 17, 2, 23]
     const lock = square(MIDDLING, (n, x) => x === code[n] ? n + 1 : 0, { isShut: always((s) => s.n < code.length) })
