@@ -114,12 +114,13 @@ export const independentObjects = <S, Operation, Result>(
     const { [operation.object]: _, ...others } = states
     return others
   }
-  const { isQuery, part } = one
+  const { isQuery, isRejection, part } = one as typeof one & Pick<GuardedObject, "isRejection">
   const same = {
     initial: {},
     part: (operation: OnObject<Operation>) =>
       part === undefined ? nameIn(operation) : JSON.stringify([nameIn(operation), part(operation)]),
     ...(isQuery !== undefined && { isQuery }),
+    ...(isRejection !== undefined && { isRejection }),
   }
   const schemas = operationSchemasOf(one)
   const withSameSchemas = <O extends object>(object: O): O =>
@@ -138,11 +139,9 @@ export const independentObjects = <S, Operation, Result>(
     return lifted
   }
   const { isTooLate, overwrites, queued } = one
-  const { isRejection } = one as GuardedObject
   const lifted = withSameSchemas<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({
     ...same,
     ...(queued !== undefined && { queued }),
-    ...(isRejection !== undefined && { isRejection }),
     ...(overwrites !== undefined && { overwrites }),
     ...(isTooLate !== undefined && {
       isTooLate: (states: ObjectStates<S>, operation: OnObject<Operation>, result: Result) =>

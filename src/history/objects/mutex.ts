@@ -12,6 +12,8 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { withCompactForm } from "../compact-form.ts"
+import { withOperationSchemas } from "../operation-schemas.ts"
 import type { Answer, NondeterministicObject } from "../sequential-object.ts"
 import { withResultTags } from "./result-tags.ts"
 
@@ -86,8 +88,9 @@ export const mutex = (
   options: { readonly reentrant?: boolean } = {},
 ): NondeterministicObject<MutexState, MutexOperation, MutexResult> => {
   const { reentrant = false } = knownOptions("mutex", options, ["reentrant"])
-  return withResultTags(
-    { operations: MutexOperation.cases, results: MutexResult.cases },
+  const schemas = { operations: MutexOperation.cases, results: MutexResult.cases }
+  const object: ReturnType<typeof mutex> = withResultTags(
+    schemas,
     {
       initial: FREE,
       owned: { by: ({ owner }) => owner, lost: () => FREE },
@@ -120,4 +123,7 @@ export const mutex = (
       },
     },
   )
+  const isRejection = (result: MutexResult | undefined): boolean =>
+    result?._tag === "TryLockOk" && result.locked === false
+  return withCompactForm(() => withOperationSchemas(schemas, { ...object, isRejection }), object)
 }

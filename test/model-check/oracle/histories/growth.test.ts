@@ -7,6 +7,7 @@ import {
   independentObjects,
   judge,
   keyValueStore,
+  mutex,
   OnlineJudge,
   operationsOf,
 } from "../../../../model-check/oracle/index.ts"
@@ -69,6 +70,23 @@ it.each(slowRows([
     return judge(WORKLOADS[title].object, history, { bytes: 2 ** 24 }).verdict
   })
   expect(verdicts).toEqual(["consistent", "inconsistent"])
+})
+
+it("does not try each subset of the attempts that a lock has denied", () => {
+  const completed = (owner: string, _tag: string, fields: object, invoked: number, at: number) => ({
+    process: owner,
+    operation: { _tag, owner },
+    invoked,
+    outcome: { _tag: "Ok", result: { _tag: `${_tag}Ok`, ...fields }, at } as const,
+  })
+  // Only the last attempt shows that the lock was free, after all orders of the others.
+  const history = [
+    completed("holder", "TryLock", { locked: true }, 0, 1),
+    ...Array.from({ length: 30 }, (_, at) => completed(`p${at}`, "TryLock", { locked: false }, 2, 3)),
+    completed("holder", "Unlock", { unlocked: true }, 4, 5),
+    completed("late", "TryLock", { locked: false }, 6, 7),
+  ]
+  expect(judge<any, any>(mutex(), history, { bytes: 2 ** 20 }).verdict).toBe("inconsistent")
 })
 
 it("explains a wrong read of many appends by the text that it should have returned", () => {
