@@ -1,10 +1,13 @@
 /**
- * `npm run bench -- hit-rate [PATTERN]`: how many ordinary bugs the conformance kits find with default options, on
+ * `npm run bench -- hit-rate [PATTERN]`: how many ordinary bugs the conformance kits find with default effort, on
  * seeds 1 to 5. The pattern selects by kit and implementation. It fails on a false alarm, but not on a miss.
  *
  * The implementations and their bugs are model-written, from the guides and type declarations alone, and the list of
  * bugs was fixed before any kit ran on it. Do not drop or alter a bug because a kit misses it. The bugs that need
  * several transactions, unsynced writes or a revived lease are an exception: the kits were extended to find them.
+ *
+ * So are those that need a failover or wrong clocks, which the kits try on request. A failover also needs the servers
+ * and packages of the conformance tests.
  *
  * @module
  */
@@ -16,17 +19,19 @@ import { syncedCommit, syncedPaxos, syncedRaft } from "../model-check/conformanc
 import { twoPhaseCommit } from "./hit-rate/atomic-commit.ts"
 import { balancers } from "./hit-rate/balancer.ts"
 import { paxos } from "./hit-rate/consensus.ts"
+import { replicatedClaims, replicatedLocks, servers } from "./hit-rate/failover.ts"
 import { idempotencyKeys } from "./hit-rate/idempotency.ts"
 import { locks } from "./hit-rate/lock.ts"
 import { versionColumn } from "./hit-rate/optimistic-lock.ts"
 import { leasedOutbox } from "./hit-rate/outbox.ts"
 import { stores } from "./hit-rate/replicated-store.ts"
 import { orchestratedSaga } from "./hit-rate/saga.ts"
+import { skewedLeases } from "./hit-rate/wrong-clocks.ts"
 
 const KITS: ReadonlyArray<readonly [kit: string, families: ReadonlyArray<Family>]> = [
-  ["lock", [...locks, ...revivedLeases]],
+  ["lock", [...locks, ...revivedLeases, ...replicatedLocks, ...skewedLeases]],
   ["optimistic lock", [versionColumn]],
-  ["idempotency", [idempotencyKeys]],
+  ["idempotency", [idempotencyKeys, replicatedClaims]],
   ["balancer", balancers],
   ["saga", [orchestratedSaga]],
   ["outbox", [leasedOutbox]],
@@ -66,6 +71,7 @@ const countFinds = async ({ bugs, check, name }: Family, bug: string): Promise<n
   return finds
 }
 
+await using _ = servers
 for (const [kit, families] of KITS) {
   const rows: Array<string> = []
   const misses: Array<string> = []
