@@ -23,7 +23,7 @@ it("a ReferenceError violates noUncaughtError, although a method may refuse by t
   // @ts-expect-error The name is not defined.
   expect(await checkLock(lock(() => logger.info("taken")), QUICK)).toMatchObject({
     property: "noUncaughtError",
-    report: expect.stringMatching(/ReferenceError: logger is not defined at .*caveats.test.ts:\d+/),
+    report: expect.stringMatching(/ReferenceError: logger is not defined at .*caveats.slow.test.ts:\d+/),
   })
 })
 
