@@ -17,24 +17,24 @@ const isUntried = ({ bound, offered, session: { settings } }: Progress, fault: t
   // A failover is offered from the first step on.
   offered.has(fault) || (settings.search !== "random" && !bound && fault !== "failover")
 
-const NEEDS_DATE = "It needs a process, node or handler that reads the date."
-
-const NEEDS: { readonly [Fault in typeof FAULTS[number]]?: string } = {
-  failover: "It needs a Redis server of world.server or world.redis.",
-  skew: NEEDS_DATE,
-  jump: NEEDS_DATE,
-}
+const NEEDS_REDIS = "It needs a Redis server of world.server or world.redis."
+const NEEDS_CALL = "It spares reliable processes, and needs a call or a timer to act on."
+const NEEDS_DATE = "It affects only a process, node or handler that reads the date and is not reliable."
 
 const unusedBudgets = (progress: Progress, limit: string | undefined): ReadonlyArray<SimulationWarning> => {
   const { faults, session: { settings } } = progress
   return FAULTS.filter((fault) => settings.faults[fault] > 0 && faults[fault] === undefined).map((target) => {
+    const warning = (remedy: string): SimulationWarning => ({
+      kind: "unusedBudget",
+      target,
+      message: `the fault of faults.${target} happened in no execution. ${remedy}`,
+    })
     const isEarly = limit !== undefined && isUntried(progress, target)
-    const remedy = isEarly
-      ? "The search may need a higher limit to reach it."
-      : `${NEEDS[target] ?? "It spares reliable processes, and needs a call or a timer to act on."} If none applies, ` +
-        `pass { faults: { ${target}: 0 } }.`
-    const message = `the fault of faults.${target} happened in no execution. ${remedy}`
-    return { kind: "unusedBudget", target, message, ...!isEarly && { prevents: "pass" } }
+    if (isEarly) return warning("The search may need a higher limit to reach it.")
+    // Not to read the date is the usual repair, and the budget then guards against a regression.
+    if (target === "skew" || target === "jump") return warning(NEEDS_DATE)
+    const need = target === "failover" ? NEEDS_REDIS : NEEDS_CALL
+    return { ...warning(`${need} If none applies, pass { faults: { ${target}: 0 } }.`), prevents: "pass" }
   })
 }
 

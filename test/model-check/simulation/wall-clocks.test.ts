@@ -162,9 +162,19 @@ describe("a failure with a wrong clock", () => {
 describe("a budget", () => {
   const undated: Scenario = (world) => world.process("a", () => sleep(1))
 
+  it("for clocks passes code that no longer reads the date, even with the token of its violation", async () => {
+    const timed = (now: () => number): Scenario => (world) =>
+      world.process("a", async () => assert(now() <= await sleep(1).then(now)))
+    const faults = { ...SKEW, jump: Number.MAX_SAFE_INTEGER }
+    const { replay } = await simulate(timed(() => Date.now()), { faults })
+    for (const options of [{ faults }, { replay: replay! }]) {
+      const { report, verdict } = await simulate(timed(() => performance.now()), options)
+      expect(verdict).toBe("holds")
+      expect(report).toMatch(/Warning: the fault of faults.jump happened in no execution. It affects only .* the date/)
+    }
+  })
+
   it.each<[FaultBudgets, RegExp]>([
-    [SKEW, /faults.skew happened in no execution. It needs a process, node or handler that reads the date/],
-    [JUMP, /faults.jump happened in no execution/],
     [{ failover: 1 }, /faults.failover happened in no execution. It needs a Redis server/],
     [{ skew: 1 }, /need faults.maxSkew/],
     [{ maxSkew: 5 }, /maxSkew has no effect on its own/],
