@@ -26,3 +26,6 @@ export const long = (name: string, test: () => unknown, timeout?: number): void 
   // oxlint-disable-next-line vitest/expect-expect, vitest/no-conditional-tests, vitest/valid-title -- the caller's test
   if (all) it(name, test, timeout)
 }
+
+/** Rows of `it.each` that run only with `TOUCHSTONE_ALL=true`. */
+export const longRows = <A>(rows: ReadonlyArray<A>): ReadonlyArray<A> => all ? rows : []

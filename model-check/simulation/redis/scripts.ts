@@ -64,14 +64,16 @@ export class Scripts {
   /**
    * Replaces EVALSHA by EVAL, or by a command that fails with NOSCRIPT.
    *
-   * @param defined - gives the scripts that were defined on the client.
+   * @param defined - gives the scripts that were defined on the client, which loads them again after a reconnection.
    * @param cached - after a failover, the only digests that the server knows. It gets those that the command loads.
    */
   resolve(command: Command, defined: () => ReadonlyArray<string>, cached?: Set<string>): Command {
     const [name, first, ...rest] = command.args
     const isForgotten = (digest: string | Buffer): boolean => cached?.has(String(digest).toLowerCase()) === false
     const sourceOf = (digest: string | Buffer): string | undefined =>
-      isForgotten(digest) ? undefined : this.#sourceOf(String(digest), defined)
+      isForgotten(digest)
+        ? defined().find((source) => digestOf(source) === String(digest).toLowerCase())
+        : this.#sourceOf(String(digest), defined)
     const load = (source: string | Buffer): string => {
       const digest = this.add(String(source))
       cached?.add(digest)

@@ -9,6 +9,8 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { checkIdempotency, checkLock } from "../../../../model-check/conformance/index.ts"
 import { type Scenario, simulate, type SimulationOptions } from "../../../../model-check/simulation/index.ts"
+import { all } from "../../../support/replay.ts"
+import { long, longRows } from "../../../support/slow.ts"
 import { LIMITS } from "../../postgres/database.ts"
 import { redisServer } from "../../servers/redis.ts"
 import { type Library, libraryNamed } from "../redis-libraries.ts"
@@ -105,9 +107,13 @@ describe("the data after a failover", () => {
     return [...seen]
   }
 
-  const libraries = ["ioredis 6", "node-redis 6"].map(libraryNamed)
+  const rows = ["ioredis 6", "node-redis 6"].map(libraryNamed)
+    .flatMap((library) => Object.keys(PROGRAMS).map((name) => [name, library.name, library] as const))
 
-  it.each(libraries.flatMap((library) => Object.keys(PROGRAMS).map((name) => [name, library.name, library] as const)))(
+  // CI runs each program with one of the libraries.
+  it.each(
+    rows.filter(([name, , { isIoredis }]) => all || isIoredis === (Object.keys(PROGRAMS).indexOf(name) % 2 === 0)),
+  )(
     "is that after any prefix of the writes: %s, with %s",
     async (name, _, library) => {
       const steps = PROGRAMS[name]
@@ -163,6 +169,29 @@ describe("a client", () => {
     expect(report).not.toContain("Warning")
   })
 
+  it("need not load a script that is defined on it", async () => {
+    const redis = await libraryNamed("ioredis 4").connect(servers[0])
+    onTestFinished(() => redis.disconnect())
+    redis.defineCommand("one", { numberOfKeys: 0, lua: "return 1" })
+    const { faults, violation } = await simulate((world) => {
+      world.redis(redis, { resend: true })
+      world.process("a", async () => {
+        for (const _ of [0, 1]) assert.deepEqual(await redis.multi().one().exec(), [[null, 1]])
+      })
+    }, FAILOVER)
+    expect([violation, faults.failover]).toEqual([undefined, expect.any(Number)])
+  })
+
+  it.each(["crashes", "disconnects"])("leaves no timer if it %s while WAIT times out", async (end) => {
+    const { faults, violation } = await onServer((world) =>
+      world.process("a", async () => {
+        const redis = connect()
+        await Promise.race([redis.wait(1, 5_000), ...end === "disconnects" ? [sleep(1)] : []]).catch(ignore)
+        redis.disconnect()
+      }), { ...FAILOVER, faults: { failover: 1, late: 0, crash: Number(end === "crashes") }, maxDeviations: 2 })
+    expect([violation, faults.late]).toEqual([undefined, expect.any(Number)])
+  })
+
   it("blocks and subscribes again, and its owner can use it in the final check", async () => {
     const { faults, violation } = await onServer((world) => {
       const [shared, subscriber] = [connect(), connect()]
@@ -200,12 +229,12 @@ describe("a lock with WAIT", () => {
   /** The first client takes the lock on a primary whose replica has stopped, and which then fails over. */
   const holdersOnRealServers = async (take: Take): Promise<number> => {
     const settings = { "repl-diskless-sync-delay": 0 }
-    await using all = new AsyncDisposableStack()
+    await using stack = new AsyncDisposableStack()
     const start = async (source?: number) => {
-      const { port } = all.use(
+      const { port } = stack.use(
         await redisServer({ settings: { ...settings, ...source && { replicaof: `127.0.0.1 ${source}` } } }),
       )
-      const admin = all.adopt(connect(`redis://127.0.0.1:${port}`), (client) => client.disconnect())
+      const admin = stack.adopt(connect(`redis://127.0.0.1:${port}`), (client) => client.disconnect())
       if (source) await expect.poll(() => admin.info("replication"), { timeout: 60_000 }).toContain("link_status:up")
       return { admin, port }
     }
@@ -215,7 +244,7 @@ describe("a lock with WAIT", () => {
     await start(replica.port)
     await replica.admin.replicaof("NO", "ONE")
 
-    const first = all.adopt(connect(`redis://127.0.0.1:${primary.port}`), (client) => client.disconnect())
+    const first = stack.adopt(connect(`redis://127.0.0.1:${primary.port}`), (client) => client.disconnect())
     const isFirstHolder = take(first, "a")
     await expect.poll(() => primary.admin.info("clients"), { timeout: 60_000 }).toContain("blocked_clients:1")
     await expect.poll(() => replica.admin.wait(1, 100), { timeout: 60_000 }).toBe(1)
@@ -259,7 +288,18 @@ describe("a kit", () => {
   })
   const ignoringWait: Take = async (redis, id) => await setNx(redis, id) && (await redis.wait(1, 100), true)
 
-  it.each([["no WAIT", lock(setNx)], ["an ignored WAIT", lock(ignoringWait)], ["a bare majority", lock(setNx, 3)]])(
+  it.each(
+    [
+      ["an ignored WAIT", lock(ignoringWait)],
+      ...longRows(
+        [
+          ["no WAIT", lock(setNx)],
+          ["a resent WAIT", { ...lock(waiting), remote: { resend: true } }],
+          ["a bare majority", lock(setNx, 3)],
+        ] as const,
+      ),
+    ] as const,
+  )(
     "finds two holders of a lock with %s early, and replays that",
     async (_, subject) => {
       const { executions, property, replay, report } = await checkLock(subject)
@@ -279,12 +319,17 @@ describe("a kit", () => {
     },
   })
 
-  it("finds a repeated payment only on request, and passes a claim that WAIT confirms", async () => {
-    const [hasty, patient] = [handler(async () => true), handler(async (redis) => await redis.wait(1, 100) > 0)]
-    const short = { effort: 0.1, without: ["crash", "lost", "late"] } as const
-    expect(await checkIdempotency(hasty, short)).toMatchObject({ verdict: "passed", untried: ["failover"] })
+  const SHORT = { effort: 0.1, without: ["crash", "lost", "late"] } as const
+
+  it("finds a repeated payment only on request", async () => {
+    const hasty = handler(async () => true)
+    expect(await checkIdempotency(hasty, SHORT)).toMatchObject({ verdict: "passed", untried: ["failover"] })
     expect((await checkIdempotency({ ...hasty, failover: true })).property).toBe("atMostOnce")
-    const { limits, verdict } = await checkIdempotency({ ...patient, failover: true }, short)
+  })
+
+  long("passes a claim that WAIT confirms, and says that it has resent no command", async () => {
+    const patient = { ...handler(async (redis) => await redis.wait(1, 100) > 0), failover: true }
+    const { limits, verdict } = await checkIdempotency(patient, SHORT)
     expect(verdict).toBe("passed")
     expect(limits).toContainEqual(expect.stringContaining("remote: { resend: true }"))
   })
