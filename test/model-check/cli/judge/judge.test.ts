@@ -6,6 +6,7 @@ import { Readable } from "node:stream"
 import { describe, expect, it, vi } from "vitest"
 import { judgeResultJsonSchema, judgeResultsJsonSchema } from "../../../../model-check/cli/judge/judge-result.ts"
 import { transactionLineJsonSchema } from "../../../../model-check/oracle/index.ts"
+import { Transitions } from "../../../../src/history/transitions.ts"
 import { slow } from "../../../support/slow.ts"
 import { root } from "../../touchstone.ts"
 import { run as touchstone } from "../in-process.ts"
@@ -44,6 +45,15 @@ describe("touchstone judge", () => {
     using _stdin = vi.spyOn(process, "stdin", "get").mockImplementation(() => Readable.from(slowly()) as never)
     expect((await touchstone("judge", "-", "--as", "register")).stdout).toContain("checked in 5.00 s")
     expect(JSON.parse((await touchstone("judge", "-", "--as", "register", "--json")).stdout).seconds).toBe(0)
+  })
+
+  it("shrinks a violation only if it prints the explanation", async () => {
+    const bad = file("unshrunk.jsonl", ...write, ...read(2))
+    using firstTrial = vi.spyOn(Transitions.prototype, "impossible")
+    expect((await touchstone("judge", bad, bad, "--as", "register")).status).toBe(1)
+    expect(firstTrial).not.toHaveBeenCalled()
+    await touchstone("judge", bad, "--as", "register")
+    expect(firstTrial).toHaveBeenCalled()
   })
 
   it("reads - from standard input, once", async () => {
