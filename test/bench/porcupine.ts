@@ -1,13 +1,17 @@
 /**
- * The CPU time and peak memory of `touchstone judge` and of Porcupine (`github.com/anishathalye/porcupine`, 1.3.0), as whole
+ * The CPU time and peak memory of `touchstone judge` and of Porcupine (`github.com/anishathalye/porcupine`, 1.3.1), as whole
  * processes on the same files. `PORCUPINE_TESTS` names the executable of Porcupine's own tests, and `PORCUPINE_DATA` its
  * folder `test_data`. Each of those tests parses one file and asserts its verdict, so a generated history takes the place of
  * a file that has the same verdict. Only Touchstone explains a violation. The benchmark needs GNU `time`.
  *
+ * The time of the *check* is that of the process, minus that of the same command on a history of one operation. So on both
+ * sides it includes parsing, garbage collection and all threads, and on ours the compilation of hot code: every run is a new
+ * process. Each figure is the median of three runs, for which the sides take turns. GNU `time` counts in steps of 0.01 s.
+ *
  * @module
  */
 import { spawnSync } from "node:child_process"
-import { cpSync, globSync, mkdtempSync, rmSync, statSync } from "node:fs"
+import { cpSync, globSync, mkdtempDisposableSync, statSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { compareAndSetRegister, type HistoryEvent, keyValueStore } from "../../model-check/oracle/index.ts"
@@ -46,42 +50,110 @@ const jepsenLines = () => {
 const AS_REGISTER = ["--as", "compare-and-set-register", "--format", "jepsen-log", "--failed-cas", "different"]
 const AS_STORE = ["--as", "key-value-store", "--format", "jepsen", "--set", "absent=\"\""]
 
-/** A title, a pattern of files, the tests that check those, our flags and exit code, and the events to write there. */
-type Row = readonly [string, string, string, ReadonlyArray<string>, number, Iterable<HistoryEvent>?]
+/** Histories, and how each side checks them. */
+interface Job {
+  /** A pattern of files in `test_data`. */
+  readonly pattern: string
+  /** A pattern of Porcupine's tests, which read those files. */
+  readonly tests: string
+  /** Our flags, and our exit code. */
+  readonly flags: ReadonlyArray<string>
+  readonly status: number
+  /** The history that takes the place of the file. */
+  readonly events?: Iterable<HistoryEvent>
+}
 
-const ofRegister = (title: string, processes: number, operationOf: typeof withNewValues, timeouts = 0): Row => [
-  `${count(REGISTER_OPERATIONS)} compare-and-set, ${processes} processes, ${title}`,
-  "jepsen/etcd_002.log",
-  "^TestEtcdJepsen002$",
-  AS_REGISTER,
-  0,
-  concurrentEvents(compareAndSetRegister(null), REGISTER_OPERATIONS, processes, operationOf, undefined, timeouts),
-]
+const REGISTER: Job = { pattern: "jepsen/etcd_002.log", tests: "^TestEtcdJepsen002$", flags: AS_REGISTER, status: 0 }
+const STORE: Job = { pattern: "kv/c50-ok.txt", tests: "^TestKv50ClientsOk$", flags: AS_STORE, status: 0 }
+
+const ofRegister = (operations: number, processes: number, operationOf: typeof withNewValues, timeouts = 0): Job => ({
+  ...REGISTER,
+  events: concurrentEvents(compareAndSetRegister(null), operations, processes, operationOf, undefined, timeouts),
+})
+
+const ofStore = (operations: number, processes: number): Job => ({
+  ...STORE,
+  events: concurrentEvents(keyValueStore({}, ""), operations, processes, getOrPut),
+})
+
+const SWAPS = `${count(REGISTER_OPERATIONS)} compare-and-set`
 
 // dprint-ignore
-const rowsOf = (operations: number): ReadonlyArray<Row> => [
-  ["its histories of etcd", "jepsen/*.log", "^TestEtcdJepsen", AS_REGISTER, 1],
-  ["its store, 50 processes", "kv/c50-ok.txt", "^TestKv50ClientsOk$", AS_STORE, 0],
-  ["its faulty store, 50 processes", "kv/c50-bad.txt", "^TestKv50ClientsBad$", AS_STORE, 1],
-  ofRegister("5 values", 5, withFewValues),
-  ofRegister("distinct values", 20, withNewValues),
-  ofRegister("distinct values, 2 % timeouts", 10, withNewValues, 0.02),
-  [`${count(operations)} on 100 keys, 100 processes`, "kv/c50-ok.txt", "^TestKv50ClientsOk$", AS_STORE, 0, concurrentEvents(keyValueStore({}, ""), operations, 100, getOrPut)],
+const rowsOf = (operations: number): ReadonlyArray<readonly [title: string, job: Job]> => [
+  ["its histories of etcd", { pattern: "jepsen/*.log", tests: "^TestEtcdJepsen", flags: AS_REGISTER, status: 1 }],
+  ["its store, 50 processes", STORE],
+  ["its faulty store, 50 processes", { pattern: "kv/c50-bad.txt", tests: "^TestKv50ClientsBad$", flags: AS_STORE, status: 1 }],
+  [`${SWAPS}, 5 processes, 5 values`, ofRegister(REGISTER_OPERATIONS, 5, withFewValues)],
+  [`${SWAPS}, 20 processes, distinct values`, ofRegister(REGISTER_OPERATIONS, 20, withNewValues)],
+  [`${SWAPS}, 10 processes, distinct values, 2 % timeouts`, ofRegister(REGISTER_OPERATIONS, 10, withNewValues, 0.02)],
+  [`${count(operations)} on 100 keys, 100 processes`, ofStore(operations, 100)],
 ]
 
+/** The cost of one process. */
+interface Run {
+  /** Whether it reached its limit of CPU time. */
+  readonly isStopped: boolean
+  readonly seconds: number
+  readonly megabytes: number
+}
+
 /** Runs a command until it exits with the expected code, or has used this many CPU seconds. */
-const measured = (cwd: string, limit: number, expected: number, command: ReadonlyArray<string>) => {
+const measured = (cwd: string, limit: number, expected: number, command: ReadonlyArray<string>): Run => {
   const script = `ulimit -t ${limit} && exec env time -f "%U %S %M" "$@"`
   const { status, stderr, stdout } = spawnSync("sh", ["-c", script, "sh", ...command], { cwd, encoding: "utf8" })
   const [user, system, kibibytes] = stderr.trim().split("\n").at(-1)!.split(" ").map(Number)
   const isStopped = stderr.includes("terminated by signal")
   if (status !== expected && !isStopped) throw new Error(`${command[0]} exits with ${status}: ${stdout}${stderr}`)
-  const seconds = user + system
-  return {
-    isStopped,
-    seconds,
-    cells: [(isStopped ? "stopped at " : "") + seconds.toFixed(2), (kibibytes * 1_024 / 1e6).toFixed(0)],
+  return { isStopped, seconds: user + system, megabytes: kibibytes * 1_024 / 1e6 }
+}
+
+/** Prepares a job's files in a new folder, and returns the functions that run it once: ours, and then Porcupine's. */
+const prepared = (
+  { events, flags, pattern, status, tests }: Job,
+  folder: string,
+  porcupine: { readonly executable: string; readonly data: string },
+): ReadonlyArray<() => Run> => {
+  const data = join(folder, "test_data")
+  cpSync(porcupine.data, data, { recursive: true })
+  if (events !== undefined) writeEvents(join(data, pattern), events, jepsenLines())
+  // One of its files is empty, which Touchstone rejects as vacuous.
+  const files = globSync(pattern, { cwd: data }).filter((file) => statSync(join(data, file)).size > 0)
+  // A search that does not end fills the memory quickly.
+  const limit = flags === AS_REGISTER ? 20 : 120
+  const command = commandOf(checkouts(undefined)[0])
+  return [
+    () => measured(data, limit, status, [process.execPath, command, "judge", ...files, ...flags]),
+    () => measured(folder, limit, 0, [porcupine.executable, "-test.run", tests]),
+  ]
+}
+
+const ROUNDS = 3
+
+/** Runs some commands in turns, and returns the median run of each. One that was stopped is not repeated. */
+const mediansOf = (commands: ReadonlyArray<() => Run>): ReadonlyArray<Run> => {
+  const runs = commands.map((): Array<Run> => [])
+  for (let round = 0; round < ROUNDS; round++) {
+    commands.forEach((command, at) => runs[at].push(runs[at].find(({ isStopped }) => isStopped) ?? command()))
   }
+  return runs.map((own) => own.toSorted((one, other) => one.seconds - other.seconds)[ROUNDS >> 1])
+}
+
+const HEADER = ["history", "CPU s", "check", "MB", "Porcupine, CPU s", "check", "MB", "Porcupine ÷ Touchstone", "check"]
+
+/** The cells of a row, given both sides' runs of its history, and then of one operation. */
+const cellsOf = ([ours, theirs, ourStart, theirStart]: ReadonlyArray<Run>): ReadonlyArray<string> => {
+  const [ourCheck, theirCheck] = [ours.seconds - ourStart.seconds, theirs.seconds - theirStart.seconds]
+  const side = ({ isStopped, megabytes, seconds }: Run, check: number) => [
+    (isStopped ? "stopped at " : "") + seconds.toFixed(2),
+    check.toFixed(2),
+    megabytes.toFixed(0),
+  ]
+  const ratios = [theirs.seconds / ours.seconds, theirCheck / ourCheck]
+  return [
+    ...side(ours, ourCheck),
+    ...side(theirs, theirCheck),
+    ...ratios.map((ratio) => (theirs.isStopped ? "over " : "") + ratio.toFixed(2)),
+  ]
 }
 
 /**
@@ -95,36 +167,12 @@ export const againstPorcupine = (operations: number, only = ""): string | undefi
   if (!PORCUPINE_TESTS || !PORCUPINE_DATA) {
     throw new Error("set PORCUPINE_TESTS to the executable of Porcupine's tests, and PORCUPINE_DATA to its test_data")
   }
-  const folder = mkdtempSync(join(tmpdir(), "porcupine-"))
-  const data = join(folder, "test_data")
-  try {
-    cpSync(PORCUPINE_DATA, data, { recursive: true })
-    const selected = rowsOf(operations).filter(([title]) => `${title}, Porcupine`.includes(only))
-    const rows = selected.map(([title, pattern, tests, flags, status, events]) => {
-      if (events !== undefined) writeEvents(join(data, pattern), events, jepsenLines())
-      // One of its files is empty, which Touchstone rejects as vacuous.
-      const files = globSync(pattern, { cwd: data }).filter((file) => statSync(join(data, file)).size > 0)
-      // A search that does not end fills the memory quickly.
-      const limit = flags === AS_REGISTER ? 20 : 120
-      const ours = measured(data, limit, status, [
-        process.execPath,
-        commandOf(checkouts(undefined)[0]),
-        "judge",
-        ...files,
-        ...flags,
-      ])
-      const theirs = measured(folder, limit, 0, [resolve(PORCUPINE_TESTS), "-test.run", tests])
-      return [
-        title,
-        ...ours.cells,
-        ...theirs.cells,
-        (theirs.isStopped ? "over " : "") + (theirs.seconds / ours.seconds).toFixed(2),
-      ]
-    })
-    return rows.length === 0
-      ? undefined
-      : columns(["history", "CPU s", "MB", "Porcupine, CPU s", "MB", "Porcupine ÷ Touchstone"], rows)
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  const porcupine = { executable: resolve(PORCUPINE_TESTS), data: PORCUPINE_DATA }
+  const rows = rowsOf(operations).filter(([title]) => `${title}, Porcupine`.includes(only)).map(([title, job]) => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "porcupine-"))
+    const smallest = job.flags === AS_REGISTER ? ofRegister(1, 1, withFewValues) : ofStore(1, 1)
+    const commands = [job, smallest].flatMap((one, at) => prepared(one, join(folder.path, `${at}`), porcupine))
+    return [title, ...cellsOf(mediansOf(commands))]
+  })
+  return rows.length === 0 ? undefined : columns(HEADER, rows)
 }
