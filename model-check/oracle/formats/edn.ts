@@ -92,6 +92,17 @@ export const atomOf = (token: string): EdnValue => {
   return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact
 }
 
+/** A group that matches the usual values, which need no parser: a string without escapes, a bare token, or two. */
+export const SIMPLE_VALUE = String.raw`("[^"\\]*"|[\w:.-]+|\[[\w:.-]+ [\w:.-]+\])`
+
+/** The value of a text that matches {@link SIMPLE_VALUE}. */
+export const simpleValueOf = (text: string): EdnValue => {
+  if (text[0] === "\"") return text.slice(1, -1)
+  if (text[0] !== "[") return atomOf(text)
+  const space = text.indexOf(" ")
+  return [atomOf(text.slice(1, space)), atomOf(text.slice(space + 1, -1))]
+}
+
 /** The offset after the string literal that starts at `at`. */
 const endOfString = (text: string, at: number, fail: Fail): number => {
   let end = at + 1

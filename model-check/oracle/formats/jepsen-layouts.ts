@@ -5,12 +5,9 @@
  *
  * @module
  */
-import { atomOf, type EdnValue } from "./edn.ts"
+import { SIMPLE_VALUE, simpleValueOf } from "./edn.ts"
 import { jepsenMap, type JepsenOperation, KNOWN_FIELDS, rejectionIn } from "./jepsen.ts"
 import type { WrittenValue } from "./text-values.ts"
-
-/** A string without escapes, a bare token, or a pair of bare tokens. */
-const VALUE = String.raw`("[^"\\]*"|[\w:.-]+|\[[\w:.-]+ [\w:.-]+\])`
 
 /** The fields that a layout must have, and their patterns. */
 const REQUIRED = new Map([
@@ -28,11 +25,6 @@ const MAX_EXAMPLES = 20
 /** The size of a regular expression is limited, so a longer map is no example. */
 const MAX_LENGTH = 1_000
 
-const valueOf = (text: string): EdnValue => {
-  if (text[0] === "\"") return text.slice(1, -1)
-  return text[0] === "[" ? text.slice(1, -1).split(" ").map(atomOf) : atomOf(text)
-}
-
 /** Parses a map that has one layout, or returns undefined. */
 type Layout = (written: WrittenValue) => JepsenOperation | undefined
 
@@ -41,7 +33,9 @@ export const layoutOf = ({ text }: WrittenValue): Layout | undefined => {
   if (text.length > MAX_LENGTH) return undefined
   const names: ReadonlyArray<string> = text.match(KEYS) ?? []
   if (!REQUIRED.keys().every((name) => names.includes(name))) return undefined
-  const pattern = new RegExp(`^\\{${names.map((name) => `:${name} ${REQUIRED.get(name) ?? VALUE}`).join(", ")}\\}$`)
+  const pattern = new RegExp(
+    `^\\{${names.map((name) => `:${name} ${REQUIRED.get(name) ?? SIMPLE_VALUE}`).join(", ")}\\}$`,
+  )
   if (!pattern.test(text)) return undefined
   const groupOf = (name: string): number => names.lastIndexOf(name) + 1
   const [process, type, f, value] = ["process", "type", "f", "value"].map(groupOf)
@@ -50,14 +44,14 @@ export const layoutOf = ({ text }: WrittenValue): Layout | undefined => {
     const found = pattern.exec(written.text)
     if (found === null) return undefined
     let extra: { [name: string]: unknown } | undefined
-    for (const { group, name } of others) (extra ??= {})[name] = valueOf(found[group])
+    for (const { group, name } of others) (extra ??= {})[name] = simpleValueOf(found[group])
     return {
       // V8 caches the text of a number, so the operations of a process share one string.
       process: String(Number(found[process])),
       type: found[type],
       f: found[f],
       key: extra?.["key"] ?? undefined,
-      value: value === 0 ? null : valueOf(found[value]),
+      value: value === 0 ? null : simpleValueOf(found[value]),
       isNamed: false,
       extra,
       reject: rejectionIn(written),

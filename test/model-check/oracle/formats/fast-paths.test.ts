@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { atomOf } from "../../../../model-check/oracle/formats/edn.ts"
 import { flatStruct } from "../../../../model-check/oracle/formats/flat-struct.ts"
 import { jepsenMaps, layoutOf } from "../../../../model-check/oracle/formats/jepsen-layouts.ts"
-import { jepsenMap } from "../../../../model-check/oracle/formats/jepsen.ts"
+import { jepsenLogLine, jepsenMap } from "../../../../model-check/oracle/formats/jepsen.ts"
 import { TextValues } from "../../../../model-check/oracle/formats/text-values.ts"
 import { isCounted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { HistoryReader, UnreadableHistory } from "../../../../model-check/oracle/index.ts"
@@ -85,6 +85,29 @@ it("parses Jepsen's maps the same way by their layout (fast path) and as EDN", a
       }
     }),
     reaching(400, { fast: 400, general: 50, rejected: 50 }, () => seen),
+  )
+})
+
+it("parses the value of a log line the same way at the end of the line (fast path) and before other text", async () => {
+  const token = fc.constantFrom("0", "07", "-1", "1.5", "2N", "9007199254740993", "nil", "true", "x", ":k", "a/b", "#_")
+  const value = fc.oneof(
+    token,
+    fc.array(token, { maxLength: 3 }).map((tokens) => `[${tokens.join(" ")}]`),
+    fc.constantFrom(`""`, `"7"`, `"a b"`, `"a\\nb"`, `"a" "b"`, `"`, "[1", ""),
+  )
+  const start = fc.constantFrom("", "INFO  jepsen.util - ")
+  const fields = fc.constantFrom("3 :invoke :cas", "3\t:ok\t:read", "3 :info :write", "3 :ok", "3 :okay :read")
+  await fc.assert(
+    fc.property(start, fields, value, (start, fields, value) => {
+      const [actual, expected] = ["", " "].map((rest) =>
+        attempt(() => {
+          const operation = jepsenLogLine({ text: `${start}${fields} ${value}${rest}`, line: 1, column: 1 })
+          return operation && { ...operation, reject: attempt(() => operation.reject("value", "wrong")) }
+        })
+      )
+      expect(actual).toEqual(expected)
+    }),
+    { numRuns: models(1_000), ...replay },
   )
 })
 
