@@ -22,11 +22,13 @@ export type Validator = (value: unknown) => { readonly path: JsonPath; readonly 
  * @param others - the handling of unknown fields; an error by default.
  */
 export const validator = (schema: Schema.Codec<any, any>, others: "error" | "ignore" = "error"): Validator => {
-  const { validate } = Schema.toStandardSchemaV1(schema, { parseOptions: { onExcessProperty: others } })["~standard"]
+  const compile = () => Schema.toStandardSchemaV1(schema, { parseOptions: { onExcessProperty: others } })["~standard"]
+  // Most files never need it, and each has its own validators.
+  let compiled: ReturnType<typeof compile> | undefined
   const isValid = flatStruct(schema, others)
   return (value) => {
     if (isValid(value)) return undefined
-    const found = validate(value)
+    const found = (compiled ??= compile()).validate(value)
     if (found instanceof Promise || found.issues === undefined) return undefined
     const [issue] = found.issues
     return { path: (issue?.path ?? []) as JsonPath, message: issue?.message ?? "invalid value" }
