@@ -67,7 +67,8 @@ export class LostValues {
 
   /** Adds an entry to the remaining ones, or removes it. */
   count(entry: number, change: 1 | -1): void {
-    const [needed, left] = [this.#needs[entry], this.#register.leaves[entry]]
+    const needed = this.#needs[entry]
+    const left = this.#register.leaves[entry]
     if (needed !== NONE) this.#readers[needed] += change
     if (left !== NONE) this.#writers[left] += change
   }
