@@ -11,8 +11,11 @@ export const RUNTIME = "$runtime"
 
 const EQUALITIES: ReadonlySet<string> = new Set(["===", "!==", "==", "!="])
 
-/** These take an object as their right operand. */
-const OBJECT_OPERATORS: ReadonlySet<string> = new Set(["in", "instanceof"])
+/** A `Map` or a `switch` would bypass the runtime, and so miss states that the tables show. */
+const BY_IDENTITY = "would compare records by identity; use ===, filter or new Set"
+
+/** Valid JavaScript that a condition cannot use. The message says what to write instead. */
+export class Unsupported extends Error {}
 
 const isNode = (value: unknown): value is AnyNode =>
   typeof value === "object" && value !== null && "type" in value && "start" in value
@@ -22,7 +25,7 @@ const isText = (node: AnyNode): boolean => node.type === "Literal" && typeof nod
 /**
  * The code of a condition. Each place that may need an explanation is registered with the runtime as a *site*.
  *
- * @throws a SyntaxError if the text is not an expression.
+ * @throws a SyntaxError if the text is not an expression, or {@link Unsupported}.
  */
 export const rewritten = (text: string, runtime: ConditionRuntime): string => {
   const source = `(${text}\n)`
@@ -57,20 +60,28 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
 
   const binary = (node: BinaryExpression): string => {
     const { left, operator, right } = node
-    if (OBJECT_OPERATORS.has(operator)) return around(node)
+    if (operator === "instanceof") return around(node)
+    if (operator === "in") return `(${valueOf(left)}) in ${call("keyed", `(${valueOf(right)})`, siteOf(right))}`
     if (!EQUALITIES.has(operator)) {
-      return [left, right].map((side) => call("operand", `(${valueOf(side)})`, siteOf(side))).join(` ${operator} `)
+      const operand = (side: AnyNode): string =>
+        call("operand", `(${valueOf(side)})`, siteOf(side), String(operator !== "+" && ![left, right].some(isText)))
+      return `${operand(left)} ${operator} ${operand(right)}`
     }
-    const [subject, other] = isText(left) ? [right, left] : [left, right]
-    const site = isText(other) ? [siteOf(subject)] : []
+    const [subject, other] = left.type === "Literal" ? [right, left] : [left, right]
+    const site = isText(other) || !operator.startsWith("!") ? [runtime.site(textOf(subject), textOf(other))] : []
     const isEqual = call("equals", readingsOf(subject), readingsOf(other), String(operator.length === 2), ...site)
     return operator.startsWith("!") ? `!${isEqual}` : isEqual
   }
 
   const methodCall = (node: CallExpression, callee: MemberExpression): string => {
     const args = `[${node.arguments.map(readingsOf).join(", ")}]`
-    return call("invoke", readingsOf(callee.object), keyOf(callee), args, siteOf(callee.object))
+    if (textOf(callee.property) === "groupBy") throw new Unsupported(`groupBy ${BY_IDENTITY}`)
+    const site = runtime.site(textOf(callee.object), node.arguments.map(textOf).join(", "))
+    return call("invoke", readingsOf(callee.object), keyOf(callee), args, site)
   }
+
+  /** The patterns whose fields the runtime reads. */
+  const resolved = new Set<AnyNode>()
 
   /** The sites of the fields that a parameter such as `{ term }` takes apart, by name. */
   const fieldsIn = (parameter: AnyNode): { readonly [field: string]: number } | null => {
@@ -81,6 +92,7 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
         : []
     )
     if (names.length < parameter.properties.length) return null
+    resolved.add(parameter)
     return Object.fromEntries(names.map((name) => [name, runtime.site("")]))
   }
 
@@ -92,11 +104,19 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
       case "BinaryExpression":
         return binary(node)
       case "UnaryExpression":
+        if (node.operator === "delete") throw new Unsupported("a condition cannot change the state; remove delete")
         return node.operator === "!" && node.argument.type === "MemberExpression"
           ? call("not", readingsOf(node.argument), siteOf(node.argument))
           : around(node)
       case "CallExpression":
-        return node.callee.type === "MemberExpression" ? methodCall(node, node.callee) : around(node)
+        if (node.callee.type === "MemberExpression") return methodCall(node, node.callee)
+        return textOf(node.callee) === "String" ? call("text", ...node.arguments.map(valueOf)) : around(node)
+      case "TemplateLiteral":
+        return `\`${
+          node.quasis.map(({ tail, value }, at) =>
+            tail ? value.raw : `${value.raw}\${${call("text", `(${valueOf(node.expressions[at])})`)}}`
+          ).join("")
+        }\``
       case "SpreadElement":
         return `...${call("items", `(${valueOf(node.argument)})`, siteOf(node.argument))}`
       case "ObjectExpression":
@@ -105,9 +125,17 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
           node.properties.map((one) => one.type === "Property" ? around(one) : `...(${valueOf(one.argument)})`).join()
         }}`
       case "NewExpression":
+        if (textOf(node.callee) === "Map") throw new Unsupported(`a Map ${BY_IDENTITY}`)
         return textOf(node.callee) === "Set" ? call("set", ...node.arguments.map(valueOf)) : around(node)
-      case "ArrowFunctionExpression":
-        return call("callback", around(node), JSON.stringify(node.params.map(fieldsIn)))
+      case "ArrowFunctionExpression": {
+        const parameters = JSON.stringify(node.params.map(fieldsIn))
+        return call("callback", around(node), parameters)
+      }
+      case "ObjectPattern":
+        if (resolved.has(node)) return around(node)
+        throw new Unsupported(`${textOf(node)} cannot be destructured here; read each field with a dot`)
+      case "SwitchStatement":
+        throw new Unsupported(`switch ${BY_IDENTITY}`)
       case "AssignmentExpression":
         if (node.left.type === "MemberExpression") throw new SyntaxError("= assigns a value; write === to compare")
         return around(node)

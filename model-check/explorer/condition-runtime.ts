@@ -21,10 +21,12 @@ type Readings = ReadonlyArray<unknown>
 interface Site {
   /** The operand, or the record whose field is read. */
   readonly text: string
+  /** The code with which the operand is compared. */
+  readonly wanted: string
   /** The field that was read, and the fields that were there instead, until some state has it. */
   missing?: { readonly name: string; readonly others: Set<string> } | "found"
-  /** The text with which the operand is compared, and its first values, until one matches. */
-  unmatched?: { readonly wanted: string; readonly seen: Set<string> } | "matched"
+  /** How the operand has failed to match, and its first values, until one matches. */
+  unmatched?: { readonly never: string; readonly seen: Set<string> } | "matched"
 }
 
 /** A field that was read, but that no state had. */
@@ -35,16 +37,19 @@ interface MissingField {
   readonly others: ReadonlyArray<string>
 }
 
-/** An operand that was compared with a text, and has never had that value. */
+/** An operand that has never had the value with which it was compared. */
 interface Unmatched {
-  readonly name: string
-  readonly wanted: string
+  /** A clause such as `role is never "Busy"`. */
+  readonly never: string
   /** Some of the values that it had. */
   readonly seen: ReadonlyArray<string>
 }
 
 /** The number of values that are remembered for each comparison. */
 const MAX_SEEN = 6
+
+/** The number of characters that are shown of each. */
+const MAX_LABEL = 80
 
 /** The reading of a process that has its fields in the tables. */
 class Row {
@@ -67,9 +72,21 @@ const isSet = (value: unknown): value is Iterable<unknown> => isObject(value) &&
 const tagOf = (value: unknown): string | undefined =>
   isRecord(value) && Object.hasOwn(value, "_tag") ? String(value["_tag"]) : undefined
 
+/** The checker's audits reorder the fields of records, which would give one record several texts. */
+const withSortedFields = (value: unknown): unknown => {
+  if (isSet(value)) return new Set(Array.from(value, withSortedFields))
+  if (Array.isArray(value)) return value.map(withSortedFields)
+  if (!isRecord(value)) return value
+  return Object.fromEntries(Object.keys(value).toSorted().map((key) => [key, withSortedFields(value[key])]))
+}
+
 /** The text of a value. That of a tagged record is its tag, since its other fields vary. */
 const labelOf = (value: unknown): string =>
   typeof value === "string" ? value : tagOf(value) ?? showValue(isSet(value) ? new Set(value) : value)
+
+/** A set of the state is searched as a list, except by its own methods, which take a value. */
+const isReadAsList = (receiver: unknown, method: string, argument: unknown): receiver is Iterable<unknown> =>
+  isSet(receiver) && method in Array.prototype && (typeof argument === "function" || method === "includes")
 
 /** A summary writes the tag `Leader` as `leader`. */
 const isShownAs = (value: unknown, text: unknown): boolean =>
@@ -85,7 +102,9 @@ const fieldOf = (parent: any, key: PropertyKey): Readings => {
 /** The functions that a rewritten condition calls. It remembers enough to explain a search without a match. */
 export class ConditionRuntime {
   /** The state in which the condition is being evaluated. */
-  state: AnyState = {}
+  #state: AnyState = {}
+  /** The readings of a `null` that the condition passes around in this state, and that a table shows as a text. */
+  #null: Readings = [null]
   readonly #rows: ReadonlyMap<string, Row>
   readonly #sites: Array<Site> = []
   /** The readings of the objects that the condition passes around, as in `[p1, p2].every((p) => …)`. */
@@ -96,8 +115,14 @@ export class ConditionRuntime {
   }
 
   /** Registers a place in the condition, and returns its number. */
-  site(text: string): number {
-    return this.#sites.push({ text }) - 1
+  site(text: string, wanted = ""): number {
+    return this.#sites.push({ text, wanted }) - 1
+  }
+
+  /** Starts an evaluation of the condition. */
+  enter(state: AnyState): void {
+    this.#state = state
+    this.#null = [null]
   }
 
   /** The value of a process's name. A party of a model without processes has no local state. */
@@ -109,6 +134,7 @@ export class ConditionRuntime {
 
   /** @param name - the identifier that has this value. A process whose state is no object is known only by that. */
   readings(value: unknown, name = ""): Readings {
+    if (value === null) return this.#null
     const known = isObject(value) ? this.#readings.get(value) : undefined
     const row = this.#rows.get(name)
     return known ?? (row !== undefined && Object.is(value, row.local) ? [value, row] : [value])
@@ -117,11 +143,12 @@ export class ConditionRuntime {
   /** The first reading. A record or a list is copied, so that the copy can stand for the others too. */
   value(readings: Readings): unknown {
     const [own] = readings
+    if (own === null && readings.length > 1) this.#null = readings
     if (readings.length < 2 || !(isRecord(own) || Array.isArray(own))) return own
     const lists = readings.filter(Array.isArray).filter((list) => list.length === own.length)
     const copy = Array.isArray(own) ? own.map((_, at) => this.value(lists.map((list) => list[at]))) : { ...own }
     this.#readings.set(copy, readings)
-    return copy
+    return Object.freeze(copy)
   }
 
   /** Reads a field. One that is missing in this state has no readings, and so evaluates to `undefined`. */
@@ -131,30 +158,44 @@ export class ConditionRuntime {
     const row = parent.find((reading) => this.#isRow(reading))
     // Of the other readings, only a list has parts that a table shows.
     const own = () => parent.filter((one, at) => at === 0 || Array.isArray(one)).flatMap((one) => fieldOf(one, key))
-    const shown = row?.process.values(this.state, String(key)) ?? []
+    const shown = row?.process.values(this.#state, String(key)) ?? []
     const values = shown.length > 0 ? shown : own()
     const site = this.#sites[at]
     if (values.length > 0) site.missing = "found"
     else if (site.missing !== "found") {
       site.missing ??= { name: String(key), others: new Set() }
-      const fields = row?.process.fields(this.state) ?? (isObject(parent[0]) ? Object.keys(parent[0]) : [])
+      const fields = row?.process.fields(this.#state) ?? (isObject(parent[0]) ? Object.keys(parent[0]) : [])
       for (const field of fields) site.missing.others.add(field)
     }
-    return values.flatMap((value) => this.readings(value))
+    return values.flatMap((value) => value === null ? [null] : this.readings(value))
   }
 
   /** Calls a method on the first reading that has it. Methods that look for a member compare as {@link equals} does. */
   invoke(receiver: Readings, method: string, args: ReadonlyArray<Readings>, at: number): unknown {
     if (receiver.length === 0) return undefined
+    const [site, [own], [sought = []]] = [this.#sites[at], receiver, args]
+    if (isReadAsList(own, method, sought[0])) return this.invoke([[...own]], method, args, at)
     const index = receiver.findIndex((one: any) => typeof one?.[method] === "function")
-    if (index < 0) throw new TypeError(`${this.#sites[at].text}.${method} is not a function`)
+    if (index < 0) {
+      this.#assertNoRecord(own, site)
+      throw new TypeError(`${site.text}.${method} is not a function`)
+    }
     const target: any = this.value(receiver.slice(index))
-    const [sought = []] = args
+    if (method === "test" && target instanceof RegExp) {
+      return sought.some((one) => !this.#isRow(one) && labelOf(one).search(target) >= 0)
+    }
+    if (Array.isArray(target) && method === "join") {
+      return target.map((item) => this.text(item ?? "")).join(sought[0] as string | undefined)
+    }
     const isSought = (item: unknown): boolean => this.equals(this.readings(item), sought)
     // A set of the state compares by value, and rejects a member that it can never have.
     if (method === "has" && isView(target)) return target.has(this.#nameOf(this.value(sought)))
     if (args.length === 1 && (Array.isArray(target) || isSet(target))) {
-      if (method === "includes" || method === "has") return Array.from(target).some(isSought)
+      if (method === "includes" || method === "has") {
+        const isFound = Array.from(target).some(isSought)
+        this.#record(site, receiver, `never includes ${site.wanted}`, isFound)
+        return isFound
+      }
       if (method === "indexOf") return Array.from(target).findIndex(isSought)
       if (method === "lastIndexOf") return Array.from(target).findLastIndex(isSought)
     }
@@ -165,33 +206,50 @@ export class ConditionRuntime {
    * Whether two expressions have a reading in common.
    *
    * @param isLoose - whether the operator is `==`, for which a missing field equals `null`.
-   * @param at - the site of the first operand, if the second is a text.
+   * @param at - the site of the first operand, if a mismatch needs an explanation.
    */
   equals(one: Readings, other: Readings, isLoose = false, at?: number): boolean {
     const [lefts, rights] = [one, other].map((side) => side.length === 0 ? [undefined] : side)
     const isNothing = (side: Readings): boolean => (side[0] ?? null) === null
     const isEqual = (isLoose && isNothing(one) && isNothing(other)) ||
       lefts.some((left) => rights.some((right) => this.#isAlike(left, right)))
-    if (at !== undefined) this.#record(this.#sites[at], one, JSON.stringify(other[0]), isEqual)
+    if (at !== undefined) this.#record(this.#sites[at], one, `is never ${this.#sites[at].wanted}`, isEqual)
     return isEqual
   }
 
   /** The operator `!` on a field. It may have been meant to find a text such as `none`, which is truthy. */
   not(field: Readings, at: number): boolean {
     const [value] = field
-    this.#record(this.#sites[at], field, "falsy", !value || value === true)
+    this.#record(this.#sites[at], field, "is never falsy", !value || value === true)
     return !value
   }
 
-  /** An operand of `<`, `+` or the like, which would turn every record into the same text. */
-  operand(value: unknown, at: number): unknown {
+  /** `String(value)`, which would turn every record into the same text. */
+  text(value: unknown): string {
+    if (Array.isArray(value)) return value.map((item) => this.text(item ?? "")).join()
+    return isObject(value) ? labelOf(this.#nameOf(value)) : String(value)
+  }
+
+  /** The right operand of `in`, which would search the indices of a list. */
+  keyed(value: unknown, at: number): unknown {
     const { text } = this.#sites[at]
-    if (isRecord(value)) {
-      throw new TypeError(`${text} is a record; use one of its fields: ${Object.keys(value).join(", ")}`)
-    }
+    if (isSet(value) || Array.isArray(value)) throw new TypeError(`${text} is a collection; use ${text}.includes(…)`)
+    return value
+  }
+
+  /**
+   * An operand of `<`, `+` or the like, which would turn every record into the same text.
+   *
+   * @param isNumeric - whether a number is expected, which a cell such as `promised 1` is not.
+   */
+  operand(value: unknown, at: number, isNumeric: boolean): unknown {
+    const site = this.#sites[at]
+    const { text } = site
+    this.#assertNoRecord(value, site)
     if (Array.isArray(value) || isSet(value)) {
       throw new TypeError(`${text} is a collection; use ${text}.${Array.isArray(value) ? "length" : "size"}`)
     }
+    if (isNumeric && value !== undefined) this.#record(site, [value], "is never a number", typeof value === "number")
     return value
   }
 
@@ -221,7 +279,7 @@ export class ConditionRuntime {
 
   get unmatched(): ReadonlyArray<Unmatched> {
     return this.#sites.flatMap(({ text, unmatched }) =>
-      isObject(unmatched) ? [{ name: text, wanted: unmatched.wanted, seen: [...unmatched.seen] }] : []
+      isObject(unmatched) ? [{ never: `${text} ${unmatched.never}`, seen: [...unmatched.seen] }] : []
     )
   }
 
@@ -241,12 +299,19 @@ export class ConditionRuntime {
   }
 
   /** Remembers the values of an operand, until it has the one that is wanted. */
-  #record(site: Site, operand: Readings, wanted: string, isMatch: boolean): void {
+  #record(site: Site, operand: Readings, never: string, isMatch: boolean): void {
     if (isMatch) site.unmatched = "matched"
-    if (site.unmatched === "matched" || operand.length === 0) return
-    site.unmatched ??= { wanted, seen: new Set() }
-    const { seen } = site.unmatched
-    if (seen.size < MAX_SEEN) seen.add(labelOf(operand.findLast((reading) => !this.#isRow(reading))))
+    if (isMatch || operand.length === 0) return
+    // The variables that a condition reads must depend on the state alone, so the label is computed even if unneeded.
+    const label = labelOf(withSortedFields(operand.findLast((reading) => !this.#isRow(reading))))
+    site.unmatched ??= { never, seen: new Set() }
+    if (site.unmatched === "matched" || site.unmatched.seen.size === MAX_SEEN) return
+    site.unmatched.seen.add(label.length > MAX_LABEL ? `${label.slice(0, MAX_LABEL)}…` : label)
+  }
+
+  #assertNoRecord(value: unknown, { text }: Site): void {
+    if (!isRecord(value)) return
+    throw new TypeError(`${text} is a record; use one of its fields: ${Object.keys(value).join(", ")}`)
   }
 
   #isRow(value: unknown): value is Row {

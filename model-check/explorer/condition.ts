@@ -11,7 +11,7 @@ import { evaluator } from "../engine/step/evaluator.ts"
 import type { Narration } from "../report/diagram/space-time.ts"
 import { showValue } from "../report/text/value.ts"
 import type { Expressions } from "../suite-definition/expressions.ts"
-import { rewritten, RUNTIME } from "./condition-rewriter.ts"
+import { rewritten, RUNTIME, Unsupported } from "./condition-rewriter.ts"
 import { ConditionRuntime } from "./condition-runtime.ts"
 import { shownProcesses } from "./shown-processes.ts"
 
@@ -37,10 +37,10 @@ const namesInScope = (
 })
 
 /** Suggests what an unknown name may have meant. */
-const alternatives = (unknown: string, known: ReadonlyArray<string>): string => {
+const alternatives = (unknown: string, known: ReadonlyArray<string>, last = ""): string => {
   const [suggestion] = typoCandidates(unknown, known)
   if (suggestion !== undefined) return `; did you mean ${suggestion}?`
-  return known.length === 0 ? "" : `; expected one of: ${known.join(", ")}`
+  return known.length === 0 ? "" : `; expected one of: ${known.join(", ")}${last}`
 }
 
 const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error)
@@ -62,7 +62,7 @@ export interface Condition {
    * optional field or that of another variant does.
    */
   readonly unknownField: () => string | undefined
-  /** A sentence for each text that a field was compared with, and has never had: it may be misspelt too. */
+  /** A sentence for each comparison that has never matched: the tables may write its value differently. */
   readonly unmatched: () => ReadonlyArray<string>
 }
 
@@ -96,11 +96,12 @@ export const condition = (
         `"use strict"; return ${rewritten(text, runtime)}`,
       )
     } catch (error) {
-      throw new InvalidCondition(`not a JavaScript expression: ${messageOf(error)}`)
+      const message = messageOf(error)
+      throw new InvalidCondition(error instanceof Unsupported ? message : `not a JavaScript expression: ${message}`)
     }
   })()
   const of = (s: AnyState): unknown => {
-    runtime.state = s
+    runtime.enter(s)
     try {
       return compiled(...used.map(([, read]) => read(s)), s, runtime)
     } catch (error) {
@@ -116,9 +117,8 @@ export const condition = (
     return missing && `no searched state has the field ${missing.path}${alternatives(missing.name, missing.others)}`
   }
   const unmatched = (): ReadonlyArray<string> =>
-    runtime.unmatched.map(({ name, seen, wanted }) =>
-      `${name} is never ${wanted}; its values include ${seen.join(", ")}.`
-    )
+    // The other operand of an `&&` may have hidden some values.
+    runtime.unmatched.map(({ never, seen }) => `Where it was tested, ${never}; its values include ${seen.join(", ")}.`)
   let tried: unknown
   try {
     tried = evaluator(model)(here, text, (s) => {
@@ -132,7 +132,7 @@ export const condition = (
     throw new InvalidCondition(
       unknown === undefined
         ? [messageOf(error), ...unknownField() === undefined ? [] : [unknownField()]].join("; ")
-        : `unknown name ${unknown}${alternatives(unknown, Object.keys(names))}`,
+        : `unknown name ${unknown}${alternatives(unknown, Object.keys(names), `, or the text "${unknown}"`)}`,
     )
   }
   if (typeof tried === "boolean") return { holds: (s) => Boolean(of(s)), unknownField, unmatched }

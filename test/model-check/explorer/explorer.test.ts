@@ -266,7 +266,7 @@ describe("the shortest-path search", () => {
     })
     const outside = new Explorer(counter)
     expect(await Effect.runPromise(outside.find([], { expression: "n === 5" })))
-      .toEqual({ none: "Not found in any of the 4 states reachable from here." })
+      .toEqual({ none: expect.stringMatching(/^Not found in any of the 4 states .* include 0, 1, 2, 3\.$/) })
     expect(await Effect.runPromise(outside.find(["rise", "rise", "rise"], { expression: "n === 5" })))
       .toEqual({ way: ["rise", "rise", "rise", "rise", "rise"] })
   })
@@ -274,7 +274,7 @@ describe("the shortest-path search", () => {
   it("rejects an invalid expression with a one-line reason", async () => {
     expect(await none(`lease === "nobody`)).toBe("not a JavaScript expression: Invalid or unexpected token")
     expect(await none(`leese === "w1"`)).toBe("unknown name leese; did you mean lease?")
-    expect(await none("x")).toBe("unknown name x; expected one of: lease, working, busy")
+    expect(await none("x")).toBe("unknown name x; expected one of: lease, working, busy, or the text \"x\"")
     expect(await none("lease")).toBe(
       "the expression evaluates to nobody, not to a boolean; compare it, as in lease === …",
     )
@@ -317,19 +317,25 @@ describe("a search that names fields", () => {
     `notes[0].text[notes.length] === "o"`,
     `1 === new Set(notes).size`,
     `notes.some((note) => /^role.x$/.test(note.text))`,
+    "/Busy/.test(role)",
+    `String(role) === "Busy"`,
+    "`${role}\\t${role.jobs}` === 'Busy\\t1'",
+    `[role, notes.length].join("-") === "Busy-1"`,
   ])("finds %s", async (expression) => {
     expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({ way: ["start"] })
   })
 
   const NOT_FOUND = "Not found in any of the 2 states reachable from here."
 
+  const TESTED = `${NOT_FOUND} Where it was tested,`
+
   it.each([
     ["role.job === 1", "no searched state has the field role.job; did you mean jobs?"],
     ["role.job", "no searched state has the field role.job; did you mean jobs?"],
     [`notes.some((note) => note.test === "a")`, "no searched state has the field note.test; did you mean text?"],
     [`notes.some(({ test }) => test === "a")`, "no searched state has the field test; did you mean text?"],
-    [`role === "bossy"`, `${NOT_FOUND} role is never "bossy"; its values include Idle, Busy.`],
-    ["!s.role", `${NOT_FOUND} s.role is never falsy; its values include Idle, Busy.`],
+    [`role === "bossy"`, `${TESTED} role is never "bossy"; its values include Idle, Busy.`],
+    ["!s.role", `${TESTED} s.role is never falsy; its values include Idle, Busy.`],
     [
       "notes.join()()",
       "expression notes.join()() threw: it calls a value that is not a function, or iterates over one that is not a list",
@@ -339,7 +345,17 @@ describe("a search that names fields", () => {
     ["role._tag.x()", "expression role._tag.x() threw: role._tag.x is not a function"],
     ["[...s.role].length > 0", "expression [...s.role].length > 0 threw: s.role is not a list or a set"],
     ["role.jobs = 1", "not a JavaScript expression: = assigns a value; write === to compare"],
-    ["role.jobs === 2", NOT_FOUND],
+    ["2 === role.jobs", `${TESTED} role.jobs is never 2; its values include 1.`],
+    ["role._tag > 0", `${TESTED} role._tag is never a number; its values include Idle, Busy.`],
+    [`notes.includes("x")`, `${TESTED} notes never includes "x"; its values include [], [{text: role.x}].`],
+    [`role.endsWith("y")`, `expression role.endsWith("y") threw: role is a record; use one of its fields: _tag`],
+    [`"x" in notes`, `expression "x" in notes threw: notes is a collection; use notes.includes(…)`],
+    ["new Map([[role, 1]]).has(role)", "a Map would compare records by identity; use ===, filter or new Set"],
+    ["Map.groupBy([role], (r) => r).size > 1", "groupBy would compare records by identity; use ===, filter or new Set"],
+    ["notes.some((n) => { switch (n) {} })", "switch would compare records by identity; use ===, filter or new Set"],
+    ["notes.some((n) => { const { text } = n })", "{ text } cannot be destructured here; read each field with a dot"],
+    ["delete role.jobs", "a condition cannot change the state; remove delete"],
+    ["role.jobs > 1", NOT_FOUND],
     [`notes[1].text === "a"`, NOT_FOUND],
   ])("explains why %s has no match", async (expression, none) => {
     expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({ none })

@@ -103,6 +103,30 @@ describe("a search by the names of the tables", () => {
     expect(await find("s2.role === s3.role && new Set([s1.role, s2.role, s3.role]).size === 2")).toEqual({ way })
   })
 
+  it("searches a set of the state with a callback, and keeps the word for a null in a list", async () => {
+    const { find } = await opened("consensus/single-decree-paxos", "stop")
+    for (
+      const [shown, stored] of [
+        [`network.some(({ message }) => message === "Accepted")`, "[a1, a2, a3].some((a) => a.vote !== null)"],
+        ["network.has([...network][0]) && a1.vote !== null", "a1.vote !== null"],
+        [`[a1, a2].map((a) => a.vote).some((vote) => vote !== "none")`, "a1.vote !== null || a2.vote !== null"],
+      ]
+    ) {
+      expect(await find(shown)).toEqual({ way: expect.any(Array) })
+      expect(await find(shown)).toEqual(await find(stored))
+    }
+  })
+
+  it("rejects a change of the state, and lists each value once and briefly", async () => {
+    const { explorer } = await opened("replication/raft-cluster")
+    const find = (expression: string) => Effect.runPromise(explorer.find([], { expression }, { maxStates: 50 }))
+    expect(await find("s1.log.push(1) === 1")).toEqual({ none: expect.stringContaining("mutates its input") })
+    expect(await find("s1.sessions === 1")).toEqual({
+      none: expect.stringMatching(/include {answers: {}, object: 0}\.$/),
+    })
+    expect(await find("state === 1")).toEqual({ none: expect.stringMatching(/^.{100,700}$/) })
+  })
+
   it("finds a field of the summary, a tag, and a variable that is listed under its process", async () => {
     const { explorer, find } = await opened("replication/raft-cluster", "leader-crashes")
     const end = async (expression: string) => {
