@@ -37,8 +37,11 @@ describe("a link to a failing run", () => {
         const { constants, expected: { property }, model } = configuration
         const { trace } = (await checked(suite, configuration)).properties.find(({ name }) => name === property)!
         const made = model(constants)
-        const { way } = explorerFor(configuration.name)(made).pathTo(property, trace!, made)
-        if (!showsViolation(configuration, way)) blank.push(configuration.name)
+        // One explorer shares its caches between both calls, and also draws the scene in the words of the page.
+        const explorer = explorerFor(configuration.name)(made)
+        const { claims, lost } = explorer.sceneAt(explorer.pathTo(property, trace!, made).way)
+        const { verdict } = claims.find(({ name }) => name === property) ?? {}
+        if (lost !== undefined || verdict !== "false") blank.push(configuration.name)
       }
       expect(blank).toEqual([])
     })

@@ -3,8 +3,10 @@
  *
  * @module
  */
+import { flow, Record } from "effect"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { ProtocolPage, Story } from "../../suite-definition/protocol-page.ts"
+import { showValue } from "../text/value.ts"
 import { narrationOf } from "./narration.ts"
 import type { Narration } from "./space-time.ts"
 
@@ -27,6 +29,10 @@ const orElse = <A extends ReadonlyArray<unknown>, R>(narrate: (...given: A) => R
   }
 }
 
+/** A page reads the state untyped, so another configuration may give it a number or a record in place of a text. */
+const asCell = (value: unknown): string | ReadonlyArray<string> =>
+  typeof value === "string" || Array.isArray(value) ? value : showValue(value)
+
 /** The page's sentences, labels, lanes and fields. A step for which it has no sentence is described generically. */
 export const narration = (narrated: Narrated, { processes }: AnyModel): Narration => {
   const merged = { ...narrated.page, ...storyOf(narrated)?.telling }
@@ -35,8 +41,7 @@ export const narration = (narrated: Narrated, { processes }: AnyModel): Narratio
     ...says !== undefined && { says: orElse(says, undefined) },
     ...label !== undefined && { label },
     ...look !== undefined && { look: orElse(look, "free") },
-    ...state !== undefined &&
-      { state: Object.fromEntries(Object.entries(state).map(([name, valueIn]) => [name, orElse(valueIn, "?")])) },
+    ...state !== undefined && { state: Record.map(state, (valueIn) => flow(orElse(valueIn, "?"), asCell)) },
     // A page that picks its lanes by position leaves holes in a smaller system.
     ...lanes !== undefined && { lanes: lanes.filter(Boolean) },
     ...parties !== undefined && {
