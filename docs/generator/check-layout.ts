@@ -1,7 +1,6 @@
 /**
  * Tests the built site in a browser. On a phone, no guide or specification page scrolls sideways, and neither do its
- * tables, pictures and rules. No specification page is too long, no outline or example of the API reference is cut off,
- * and one page of each kind passes axe's accessibility rules.
+ * tables, pictures and code. No specification page is too long, no outline is cut off, and one page of each kind passes axe's accessibility rules.
  * A page takes half a second, so without `TOUCHSTONE_ALL=true` only the largest guides and specifications are measured.
  *
  * @module
@@ -67,7 +66,6 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
     if (/^specifications\/(?!index|.*-source)/.test(page) && height > MAX_HEIGHT) {
       problems.push(`${page} is ${height} pixels high; the limit is ${MAX_HEIGHT}`)
     }
-    if (page.startsWith("api/")) await checkFits(page, "pre")
     if (KINDS.includes(page)) {
       await value(`${axe}; 0`)
       for (const scheme of DARK_TOO.has(page) ? ["dark", "light"] as const : ["light"] as const) {
@@ -85,7 +83,7 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
     await resize(PHONE, 600)
     if (page !== "explore.html") {
       await value(`document.querySelectorAll("main details").forEach((part) => part.open = true)`)
-      await checkFits(page, ".wide:not(.references *), .algorithm pre")
+      await checkFits(page, ".wide:not(.references *), pre:not(.mermaid)")
     }
     const width = await value("document.documentElement.scrollWidth")
     if (width > PHONE) problems.push(`${page} is ${width} pixels wide on a phone of ${PHONE}`)
