@@ -27,8 +27,8 @@ const propertyItem = (subject: Subject, links: Links, { checked, name, statement
   if (meaning === undefined && statement === undefined) {
     throw new Error(`describe ${name} under claims on the page of ${subject.name}`)
   }
-  const { limit } = coverageOf(subject, name)
-  const proved = `[proved](#proof)${limit === undefined ? "" : " in part"}`
+  const { isPartial } = coverageOf(subject, name)
+  const proved = `[proved](#proof)${isPartial ? " in part" : ""}`
   const evidence = [
     ...isDuty(checked?.property) ? ["a duty"] : [],
     ...statement === undefined ? [] : [statement.kind === "lemma" ? "a lemma of the [proof](#proof)" : proved],

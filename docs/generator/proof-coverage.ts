@@ -11,7 +11,7 @@ import { provedOf, type Subject } from "./subject.ts"
 const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" })
 
 /**
- * The proved claims that stand for a property, and the sentences on what they leave out, if anything.
+ * The proved claims that stand for a property, whether they cover only part of it, and the sentences on their limits.
  *
  * @throws if the page names a claim that no proof has.
  */
@@ -22,8 +22,10 @@ export const coverageOf = (subject: Subject, property: string) => {
   if (subject.proofs !== undefined && claims.length < (by?.length ?? 0)) {
     throw new Error(`the page of ${subject.name} names ${by} under proved; its proofs lack one of these claims`)
   }
-  const limits = new Set([...claims.map(({ proof }) => PROOF_LIMITS[proof]), limit].filter(Boolean))
-  return { claims, limit: [...limits].join(" ") || undefined }
+  const limits = [...new Set(claims.map(({ proof }) => PROOF_LIMITS[proof])), { gap: limit }]
+  const gaps = limits.flatMap(({ gap }) => gap ?? [])
+  const assumptions = limits.flatMap(({ assumption }) => assumption ?? [])
+  return { claims, assumptions, isPartial: gaps.length > 0, limits: [...gaps, ...assumptions].join(" ") }
 }
 
 /** The label of a proved claim. */
@@ -39,11 +41,11 @@ export const coverageWords = (
   property: string,
   lead = (label: string, names?: string): string => `[${label}](#proof)${names ? `, as ${names}` : ""}.`,
 ): string => {
-  const { claims, limit } = coverageOf(subject, property)
+  const { claims, isPartial, limits } = coverageOf(subject, property)
   const isRenamed = claims.some(({ name }) => name !== property)
   const names = isRenamed ? ALL.format(claims.map(({ name }) => `\`${name}\``)) : undefined
-  const start = claims.length === 0 ? "Not proved." : lead(provedLabel(limit !== undefined), names)
-  return `${start} ${limit ?? ""}`.trimEnd()
+  const start = claims.length === 0 ? "Not proved." : lead(provedLabel(isPartial), names)
+  return `${start} ${limits}`.trimEnd()
 }
 
 /** The main properties that the proofs cover, and those that they do not, as sentences of Markdown. */
@@ -51,8 +53,8 @@ export const coverageSummary = (subject: Subject): string => {
   const main = CORE_PROTOCOLS[subject.name].properties.map((name) => ({ name, ...coverageOf(subject, name) }))
   // A partial one comes last, so that "part of" cannot be read as applying to the others.
   const covered = main.filter(({ claims }) => claims.length > 0)
-    .toSorted((one, other) => Number(one.limit !== undefined) - Number(other.limit !== undefined))
-    .map(({ limit, name }) => `${limit === undefined ? "" : "part of "}\`${name}\``)
+    .toSorted((one, other) => Number(one.isPartial) - Number(other.isPartial))
+    .map(({ isPartial, name }) => `${isPartial ? "part of " : ""}\`${name}\``)
   const others = main.filter(({ claims }) => claims.length === 0).map(({ name }) => `\`${name}\``)
   return covered.length === 0
     ? "The proof covers no main property."

@@ -1,59 +1,79 @@
 /**
- * What each proof leaves out of its protocol. Wherever a page says that a claim is proved, it gives the limit of that
+ * What each proof leaves out or assumes. Wherever a page says that a claim is proved, it gives the limits of that
  * claim's own proof. Conditions that all proofs share, such as a correct solver, stand in the section on the proofs.
  *
  * @module
  */
 
-const KEYS_STAY = "The proof assumes that keys never expire."
-const FIXED_POOL = "The proof keeps the list of servers fixed, and has only the weights 0 and 1."
-const ONE_RETRIER = "The proof is for one retrying service with `callsPerRetry: 10`."
+/** The limits of a proof, each as sentences of Markdown. */
+interface ProofLimits {
+  /** The sizes or features that it leaves out, although the protocol guarantees the claim for them. */
+  readonly gap?: string
+  /** A condition that the guarantee itself needs, or a default setting. It does not make the proof partial. */
+  readonly assumption?: string
+}
 
-/** A sentence of Markdown by the name of a proof, or `null` if it leaves out no size, feature or fault of the protocol. */
-export const PROOF_LIMITS: { readonly [proof: string]: string | null } = {
+const KEYS_STAY = { assumption: "The proof assumes that keys never expire." }
+const FIXED_POOL = { gap: "The proof keeps the list of servers fixed, and has only the weights 0 and 1." }
+const ONE_RETRIER = { gap: "The proof is for one retrying service with `callsPerRetry: 10`." }
+
+/** The limits by the name of a proof. */
+export const PROOF_LIMITS: { readonly [proof: string]: ProofLimits } = {
   "balance/round-robin": FIXED_POOL,
-  "balance/round-robin/turn": null,
-  "balance/round-robin/windows":
-    "The proofs cover requests between two changes of membership; `keepsTurn` covers each change alone.",
+  "balance/round-robin/turn": {},
+  "balance/round-robin/windows": {
+    gap: "The proofs cover requests between two changes of membership; `keepsTurn` covers each change alone.",
+  },
   "balance/uniform-random": FIXED_POOL,
-  "balance/uniform-random/chances": "The proof gives every server the weight 1.",
-  "commit/presumed-abort": null,
-  "commit/three-phase-commit": null,
-  "commit/two-phase-commit": null,
-  "commit/two-phase-commit/acknowledgements": null,
-  "commit/two-phase-commit/payload": null,
-  "consensus/multi-paxos": "The proof assumes that every promise fits into one message, so it leaves out batches.",
-  "consensus/multi-paxos/requests": null,
-  "consensus/single-decree-paxos": null,
-  "consensus/single-decree-paxos/inputs": null,
-  "consensus/single-decree-paxos/values": null,
-  "lock/fenced-lease": null,
-  "lock/optimistic-lock": null,
-  "lock/optimistic-lock/once": "The proof assumes that no message is duplicated.",
-  "lock/optimistic-lock/outcome": null,
-  "lock/pessimistic-lock": null,
-  "lock/pessimistic-lock/exclusion":
-    "The proof assumes that no holder is paused, and a sufficient margin. It does not show that `minLease` gives one.",
-  "lock/ricart-agrawala": "The proof assumes that no message is duplicated, and that no node restarts.",
-  "replication/failover": "The proof leaves out chunked transfers, session expiry, and servers outside the first view.",
-  "replication/failover/requests": "The proof's client sends every request to the member whose name is first.",
-  "replication/raft-cluster": "The proof assumes that the membership never changes.",
-  "replication/raft-cluster/logs":
-    "The proof leaves out snapshots, membership changes, reads, and the applying of committed entries.",
-  "replication/raft-cluster/requests": null,
-  "replication/redundant-workers": null,
-  "service/circuit-breaker": null,
-  "service/circuit-breaker/cool-down": null,
-  "service/circuit-breaker/payload": null,
-  "service/circuit-breaker/probe": null,
-  "service/circuit-breaker/threshold": null,
-  "service/deadline": "The proof is for a chain of any length, in which one caller makes a single call.",
+  "balance/uniform-random/chances": { gap: "The proof gives every server the weight 1." },
+  "commit/presumed-abort": {},
+  "commit/three-phase-commit": {},
+  "commit/two-phase-commit": {},
+  "commit/two-phase-commit/acknowledgements": {},
+  "commit/two-phase-commit/payload": {},
+  "consensus/multi-paxos": {
+    gap: "The proof assumes that every promise fits into one message, so it leaves out batches.",
+  },
+  "consensus/multi-paxos/requests": {},
+  "consensus/single-decree-paxos": {},
+  "consensus/single-decree-paxos/inputs": {},
+  "consensus/single-decree-paxos/values": {},
+  "lock/fenced-lease": {},
+  "lock/optimistic-lock": {},
+  "lock/optimistic-lock/once": { assumption: "The proof assumes that no message is duplicated." },
+  "lock/optimistic-lock/outcome": {},
+  "lock/pessimistic-lock": {},
+  "lock/pessimistic-lock/exclusion": {
+    assumption:
+      "The proof assumes that no holder is paused, and that the lease has a margin; `minLease` is not proved.",
+  },
+  "lock/ricart-agrawala": { assumption: "The proof assumes that no message is duplicated, and that no node restarts." },
+  "replication/failover": {
+    gap: "The proof leaves out chunked transfers, session expiry, and servers outside the first view.",
+    assumption: "The proof assumes FIFO channels that neither lose nor repeat the state of a view.",
+  },
+  "replication/failover/requests": { gap: "The proof's client sends every request to the member whose name is first." },
+  "replication/raft-cluster": { gap: "The proof leaves out membership changes." },
+  "replication/raft-cluster/logs": {
+    gap: "The proof leaves out snapshots, membership changes, reads, and the applying of committed entries.",
+  },
+  "replication/raft-cluster/requests": {},
+  "replication/redundant-workers": {},
+  "service/circuit-breaker": {},
+  "service/circuit-breaker/cool-down": {},
+  "service/circuit-breaker/payload": {},
+  "service/circuit-breaker/probe": {},
+  "service/circuit-breaker/threshold": {},
+  "service/deadline": {
+    gap: "The proof is for a chain of any length, in which one caller makes a single call.",
+    assumption: "The proof assumes bounded delay, exact timers, and no duplication, pause or restart.",
+  },
   "service/idempotency-key": KEYS_STAY,
   "service/idempotency-key/requests": KEYS_STAY,
   "service/retry-budget": ONE_RETRIER,
   "service/retry-budget/attempts": ONE_RETRIER,
   "service/retry-budget/payload": ONE_RETRIER,
-  "service/saga": "The proof is for any number of sagas, each with three steps that all have compensations.",
+  "service/saga": { gap: "The proof is for any number of sagas, each with three steps that all have compensations." },
   "service/transactional-outbox": KEYS_STAY,
-  "service/transactional-outbox/orders": null,
+  "service/transactional-outbox/orders": {},
 }

@@ -56,7 +56,7 @@ const provesWords = (proof: NamedSummary, previous: NamedSummary | undefined): s
   const isExtension = before.length > 1 && before.every((item) => items.includes(item))
   const names = provedOf({ proofs: [proof] }).map(({ name }) => name)
   const added = names.filter((_, at) => !before.includes(items[at]))
-  const proves = PROOF_LIMITS[proof.name] ? "Partly proves" : "Proves"
+  const proves = PROOF_LIMITS[proof.name].gap ? "Partly proves" : "Proves"
   if (!isExtension) return `${proves} ${ALL.format(names)}.`
   return `${proves} the same as the previous proof${added.length === 0 ? "" : `, and also ${ALL.format(added)}`}.`
 }
@@ -81,7 +81,7 @@ const partsOf = (proofs: ReadonlyArray<NamedSummary>) => {
         ...unknowns.length === 0 ? [] : [`This proof holds for ${literal(ALL.format(unknowns))}.`],
         ...fixed.length === 0 ? [] : [`It fixes ${ALL.format(fixed.map((option) => `\`${option}\``))}.`],
       ].join(" "),
-      PROOF_LIMITS[proof.name] ?? "",
+      Object.values(PROOF_LIMITS[proof.name]).join(" "),
       list(propertyItems(proof).filter((item) => !described.has(item))),
       headed("It has further conditions:", list(Object.values(own))),
     )
