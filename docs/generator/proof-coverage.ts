@@ -22,8 +22,8 @@ export const coverageOf = (subject: Subject, property: string) => {
   if (subject.proofs !== undefined && claims.length < (by?.length ?? 0)) {
     throw new Error(`the page of ${subject.name} names ${by} under proved; its proofs lack one of these claims`)
   }
-  const limits = [...new Set(claims.map(({ proof }) => PROOF_LIMITS[proof])), { gap: limit }]
-  const gaps = limits.flatMap(({ gap }) => gap ?? [])
+  const limits = [...new Set(claims.map(({ proof }) => PROOF_LIMITS[proof]))]
+  const gaps = [...limits.map(({ gap }) => gap), limit].filter((gap) => gap !== undefined)
   const assumptions = limits.flatMap(({ assumption }) => assumption ?? [])
   return { claims, assumptions, isPartial: gaps.length > 0, limits: [...gaps, ...assumptions].join(" ") }
 }
