@@ -14,13 +14,18 @@ import { isObject } from "../model/values/plain.ts"
 const PRIME = 2n ** 127n - 1n
 /** Arbitrary points. Texts have their own, or else the characters of neighbouring elements could cancel out. */
 const [TEXT_POINT, ELEMENT_POINT] = [0x5be0cd19137e21791f83d9abfb41bd6bn, 0x3c6ef372fe94f82ba54ff53a5f1d36f1n]
+/** Arbitrary too, so that no small number in a user's data is the fingerprint of a short text. */
+const EMPTY_TEXT = 0x510e527fade682d19b05688c2b3e6c1fn
 
-/** The fingerprint of a text after more text was appended. That of the empty text is 0. */
+/** The fingerprint of a text after more text was appended. */
 export const withText = (fingerprint: bigint, text: string): bigint => {
   let extended = fingerprint
   for (let at = 0; at < text.length; at++) extended = (extended * TEXT_POINT + BigInt(text.charCodeAt(at) + 1)) % PRIME
   return extended
 }
+
+/** The fingerprint of a text. */
+export const ofText = (text: string): bigint => withText(EMPTY_TEXT, text)
 
 /** The fingerprint of a sequence after an element was appended. That of the empty sequence is 0. */
 export const withLast = (fingerprint: bigint, element: bigint): bigint =>
@@ -37,7 +42,7 @@ export class Elements {
 
   /** The fingerprint of an operation's value. A search applies an operation in many states, and the value may be long. */
   of(operation: { readonly value: unknown }): bigint {
-    return this.#byOperation.getOrInsertComputed(operation, () => withText(0n, encode(operation.value)))
+    return this.#byOperation.getOrInsertComputed(operation, () => ofText(encode(operation.value)))
   }
 
   /** The fingerprint of a sequence of this length after its first element was removed. */

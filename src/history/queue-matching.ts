@@ -67,6 +67,8 @@ const keyOf = ({ next, ready }: Side): string => `${next} ${ready.map(({ entry }
 const initialMatching = (entries: ReadonlyArray<Entry>): Matching | undefined => {
   const [codes, puts, takes] = [new ValueCodes(), [] as Array<Call>, [] as Array<Call>]
   for (const [entry, { answer, invoked, operation, returned }] of entries.entries()) {
+    // That time stands for an unknown outcome.
+    if (answer !== undefined && returned === Infinity) return undefined
     const { _tag, value } = Object(operation)
     const result = answer?.result
     const call = (value: number): Call => ({ entry, value, invoked, returned: answer ? returned : Infinity })

@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { encode } from "../../model/values/encoding.ts"
 import { withCompactForm } from "../compact-form.ts"
-import { Fingerprinted, withMember, withText } from "../fingerprinted.ts"
+import { Fingerprinted, ofText, withMember } from "../fingerprinted.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { growOnlySets } from "../set-linearizability.ts"
 import { withResultTags } from "./result-tags.ts"
@@ -101,7 +101,7 @@ const compactSet = (): NondeterministicObject<Members, GrowOnlySetOperation, Gro
         if (at.member === member) return set
       }
       lowest.set(member, from)
-      return new Fingerprinted(withMember(set?.fingerprint ?? 1n, withText(0n, member)), { member, size, previous })
+      return new Fingerprinted(withMember(set?.fingerprint ?? 1n, ofText(member)), { member, size, previous })
     },
   })
 }

@@ -123,11 +123,16 @@ export const independentObjects = <S, Operation, Result>(
     ...(isRejection !== undefined && { isRejection }),
   }
   const schemas = operationSchemasOf(one)
-  const withSameSchemas = <O extends object>(object: O): O =>
-    schemas === undefined ? object : withOperationSchemas(withObjectField(schemas), markBuiltIn(object, isTrusted))
+  /** Lifts the compact form and the schemas too. */
+  const described = <O extends object>(object: O): O => {
+    if (hasCompactForm(one)) withCompactForm(() => independentObjects(compactFormOf(one)), object)
+    return schemas === undefined
+      ? object
+      : withOperationSchemas(withObjectField(schemas), markBuiltIn(object, isTrusted))
+  }
   if ("step" in one) {
     const { locked, timed } = one
-    const lifted = withSameSchemas<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
+    const lifted = described<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
       ...same,
       ...(locked !== undefined && { locked }),
       ...(timed !== undefined && { timed }),
@@ -139,7 +144,7 @@ export const independentObjects = <S, Operation, Result>(
     return lifted
   }
   const { isTooLate, overwrites, queued } = one
-  const lifted = withSameSchemas<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({
+  const lifted = described<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({
     ...same,
     ...(queued !== undefined && { queued }),
     ...(overwrites !== undefined && { overwrites }),
@@ -152,7 +157,6 @@ export const independentObjects = <S, Operation, Result>(
       return [withState(states, operation, state), result]
     },
   })
-  if (hasCompactForm(one)) withCompactForm(() => independentObjects(compactFormOf(one)), lifted)
   const registers = registersOf(one)
   return registers === undefined ? lifted : withRegisters({ ...registers, keys: [...registers.keys, "object"] }, lifted)
 }

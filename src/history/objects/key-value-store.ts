@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { withCompactForm } from "../compact-form.ts"
-import { Fingerprinted, withText } from "../fingerprinted.ts"
+import { Fingerprinted, ofText, withText } from "../fingerprinted.ts"
 import { keyed } from "../keyed.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
 import { textOf, withRegisters } from "../registers.ts"
@@ -61,7 +61,7 @@ const valueOf = (stored: unknown): unknown => Fingerprinted.is(stored) ? Fingerp
 /** JavaScript engines concatenate strings without copying them, as long as nothing compares the result. */
 const appendedCompactly = (stored: unknown, suffix: string): Fingerprinted<string> => {
   const text = textOf(valueOf(stored))
-  const fingerprint = Fingerprinted.is(stored) ? stored.fingerprint : withText(0n, text)
+  const fingerprint = Fingerprinted.is(stored) ? stored.fingerprint : ofText(text)
   return new Fingerprinted(withText(fingerprint, "" + suffix), text + suffix)
 }
 

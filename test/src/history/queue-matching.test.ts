@@ -80,6 +80,10 @@ it("lets the later of two equal dequeues go first if an empty one must fit betwe
   expect(checkByMatching(queue(), [...entries, put(4, 4)], Infinity)).toEqual({ order: [0, 1, 2, 3, 5, 4] })
 })
 
+it("does not take a result at an infinite time for an unknown outcome", () => {
+  expect(checkByMatching(queue(), [take(0, Infinity)], 100)).toBeUndefined()
+})
+
 it("leaves a malformed result, a user's queue and a search beyond its limit undecided", () => {
   const entries = [put(0, 0), take(1, 1)]
   expect(checkByMatching(queue(), entries, 100)).toEqual({ order: [0, 1] })

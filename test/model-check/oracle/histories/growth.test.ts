@@ -72,10 +72,10 @@ it.each(slowRows([
   expect(verdicts).toEqual(["consistent", "inconsistent"])
 })
 
-it("does not try each subset of the attempts that a lock has denied", () => {
+it.each([false, true])("does not try each subset of the attempts that a lock has denied; many locks: %s", (isMany) => {
   const completed = (owner: string, _tag: string, fields: object, invoked: number, at: number) => ({
     process: owner,
-    operation: { _tag, owner },
+    operation: { _tag, owner, ...isMany && { object: "x" } },
     invoked,
     outcome: { _tag: "Ok", result: { _tag: `${_tag}Ok`, ...fields }, at } as const,
   })
@@ -86,7 +86,22 @@ it("does not try each subset of the attempts that a lock has denied", () => {
     completed("holder", "Unlock", { unlocked: true }, 4, 5),
     completed("late", "TryLock", { locked: false }, 6, 7),
   ]
-  expect(judge<any, any>(mutex(), history, { bytes: 2 ** 20 }).verdict).toBe("inconsistent")
+  const object = isMany ? independentObjects(mutex()) : mutex()
+  expect(judge<any, any>(object, history, { bytes: 2 ** 20 }).verdict).toBe("inconsistent")
+})
+
+it("does not mistake a stored value for the fingerprint of an appended text", () => {
+  const history = operationsOf<any, any>(([
+    [{ _tag: "Append", value: "" }, { _tag: "AppendOk" }],
+    [{ _tag: "Put", value: { fingerprint: 0n } }, { _tag: "PutOk" }],
+    [{ _tag: "Get" }, { _tag: "GetOk", value: "" }],
+  ] as const).flatMap(([operation, result]) =>
+    [
+      { process: "p", _tag: "Invoked", operation: { ...operation, key: "k" } },
+      { process: "p", _tag: "Ok", result },
+    ] as const
+  ))
+  expect(judge(keyValueStore(), history, { consistency: "sequential" }).verdict).toBe("inconsistent")
 })
 
 it("explains a wrong read of many appends by the text that it should have returned", () => {
