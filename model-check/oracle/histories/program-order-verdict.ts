@@ -15,7 +15,7 @@ import { orderWithLaggingReads } from "../../../src/history/lagging-reads.ts"
 import { prunedTransitions } from "../../../src/history/pruned-transitions.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
-import type { Criterion } from "./consistency.ts"
+import type { Criterion, Threads } from "./consistency.ts"
 import { decreasingSession } from "./counter-session.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { mergedOrder, partitionGroups } from "./partition-groups.ts"
@@ -28,6 +28,8 @@ import { violationOf } from "./violation.ts"
 
 /** The general search decides this many operations immediately, and also finds their longest valid order. */
 const FEW_OPERATIONS = 12
+/** A brief search gets this many steps, and more for each operation that it has ordered. */
+const [BRIEF_STEPS, STEPS_PER_OPERATION] = [20_000, 32]
 
 /** Limits an attempt to linear time. Unlike a duration, a count of calls gives the same verdict in every run. */
 const briefly = ({ length }: Operations, hasTime: () => boolean): () => boolean => {
@@ -38,15 +40,32 @@ const briefly = ({ length }: Operations, hasTime: () => boolean): () => boolean 
 /** One group of partitions, and how it is checked. */
 type Group = readonly [check: HistoryCheck, criterion: Criterion, operations: Operations]
 
+/** The order that the general search finds, unless it stalls. */
+const briefOrder = (
+  [{ bytes, hasTime }, { object }]: Group,
+  threads: Threads["threads"],
+): ReadonlyArray<number> | undefined => {
+  const search = new WitnessSearch(prunedTransitions(new Transitions(object), threads.flat()), threads, bytes)
+  runWhile(search, Infinity, () => search.steps < BRIEF_STEPS + STEPS_PER_OPERATION * search.progress && hasTime())
+  return search.ending === "found" ? search.order : undefined
+}
+
 /** A sequential witness in which the updates keep their real-time order, if a fast search finds one. */
-const laggingWitness = ([{ bytes, hasTime }, { object, threadsOf }, operations]: Group): Operations | undefined => {
+const laggingWitness = (group: Group): Operations | undefined => {
+  const [{ bytes, hasTime }, { object, threadsOf }, operations] = group
   const { recorded, threads } = threadsOf(operations, { has: isCompleted }, undefined)
   const timed = inRecordedTimes({ recorded, threads })
-  const stale = timed.map((thread) =>
-    thread.map((entry) => object.isQuery?.(entry.operation) ? { ...entry, invoked: -Infinity } : entry)
-  )
+  // A query may take effect as soon as the previous completed update of its process may.
+  const stale = timed.map((thread) => {
+    let invoked = -Infinity
+    return thread.map((entry) => {
+      if (object.isQuery?.(entry.operation) === true) return { ...entry, invoked }
+      if (entry.answer !== undefined) invoked = entry.invoked
+      return entry
+    })
+  })
   const order = ("apply" in object ? linearizeJointly(object, stale, hasTime) : undefined) ??
-    orderWithLaggingReads(object, timed, bytes, hasTime)
+    briefOrder(group, stale) ?? orderWithLaggingReads(object, timed, bytes, hasTime)
   return order?.map((entry) => recorded[entry])
 }
 
@@ -84,15 +103,13 @@ const partitionViolation = ([check, criterion, operations]: Group): HistoryVerdi
 }
 
 /** Under causal consistency: a witness from the fast path for registers, or from a brief search for a sequential one. */
-const causalWitness = ([{ bytes, hasTime }, criterion, operations]: Group): Operations | undefined => {
-  const { isCausal, object, threadsOf } = criterion
+const causalWitness = (group: Group): Operations | undefined => {
+  const [{ hasTime }, { isCausal, object, threadsOf }, operations] = group
   if (!isCausal) return undefined
   const { recorded, threads } = threadsOf(operations, { has: isCompleted }, undefined)
   const found = "apply" in object ? checkCausalRegisters(object, threads, hasTime) : undefined
-  if (found !== undefined) return "order" in found ? found.order.map((entry) => recorded[entry]) : undefined
-  const search = new WitnessSearch(prunedTransitions(new Transitions(object), threads.flat()), threads, bytes)
-  runWhile(search, Infinity, briefly(operations, hasTime))
-  return search.ending === "found" ? search.order.map((entry) => recorded[entry]) : undefined
+  const order = found === undefined ? briefOrder(group, threads) : "order" in found ? found.order : undefined
+  return order?.map((entry) => recorded[entry])
 }
 
 const consistentBy = (witness: Operations | undefined): HistoryVerdict<any, any> | undefined =>

@@ -8,6 +8,8 @@ const access = (key: string, isRead: boolean, value: number) =>
 const workloads: Record<string, Lagging["operationOf"]> = {
   "one key with distinct values": (below, index) => access("k", below(2) === 0, index),
   "keys with clients of their own": (below, _, client) => access(`k${client % 4}`, below(2) === 0, below(5)),
+  "appends to one key": (below, index) =>
+    below(60) === 0 ? { _tag: "Get", key: "k" } : { _tag: "Append", key: "k", value: `${index};` },
 }
 
 it.each(Object.keys(workloads))("judges lagging reads of %s within a megabyte", (name) => {
