@@ -1,5 +1,5 @@
 import * as fc from "fast-check"
-import { Window } from "happy-dom"
+import { Window } from "happy-dom-aliased"
 import { describe, expect, it } from "vitest"
 import {
   explain,

@@ -1,7 +1,7 @@
 /** User-defined names are drawn verbatim, even if they look like Mermaid or Graphviz syntax. */
 import { Graphviz } from "@hpcc-js/wasm-graphviz"
 import { Schema } from "effect"
-import { Window } from "happy-dom"
+import { Window } from "happy-dom-aliased"
 import { initialize, render } from "mermaid"
 import { expect, it } from "vitest"
 import { dot } from "../../../../model-check/report/diagram/dot.ts"

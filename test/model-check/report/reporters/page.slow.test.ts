@@ -1,4 +1,4 @@
-import { Window } from "happy-dom"
+import { Window } from "happy-dom-aliased"
 import { mkdtempSync, readFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"

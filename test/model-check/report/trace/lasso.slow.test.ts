@@ -1,6 +1,6 @@
 /** Every output format shows the cycle of a lasso. */
 import { Effect } from "effect"
-import { Window } from "happy-dom"
+import { Window } from "happy-dom-aliased"
 import { expect, it } from "vitest"
 import "../../../../model-check/testing/vitest.ts"
 import { check } from "../../../../model-check/check/check.ts"

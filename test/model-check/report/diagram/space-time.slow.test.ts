@@ -1,5 +1,5 @@
 import { Schema } from "effect"
-import { Window } from "happy-dom"
+import { Window } from "happy-dom-aliased"
 import { describe, expect, it } from "vitest"
 import { narrationOf } from "../../../../model-check/report/diagram/narration.ts"
 import {
