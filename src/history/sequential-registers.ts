@@ -12,7 +12,7 @@ import { partitionPoint } from "../model/values/lookup.ts"
 import { INITIAL_WRITE } from "./reads-from.ts"
 
 /** An operation that has certainly taken effect. A compare-and-set both reads and writes. */
-export interface RegisterAccess {
+interface RegisterAccess {
   readonly process: string
   readonly register: unknown
   readonly isWrite: boolean

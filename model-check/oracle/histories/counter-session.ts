@@ -11,7 +11,8 @@ import { countAfter, isCounter, withMonotonicity, withUnseenAdditions } from "./
 import { answerOf, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 
 /**
- * The operations of a process from one result that shows the count to the next, if that one is too low.
+ * A count that is too low, followed by the operations of its process since it last saw the count. The count comes first,
+ * because an explanation lists only the start of a long core.
  *
  * @param operations - in invocation order.
  */
@@ -21,10 +22,10 @@ export const decreasingSession = ({ object }: Criterion, operations: Operations)
   const sessions = new Map<string, { count: unknown; since: Array<RecordedOperation> }>()
   for (const recorded of operations.filter(isCompleted)) {
     const session = sessions.getOrInsertComputed(recorded.process, () => ({ count: relaxed.initial, since: [] }))
-    session.since.push(recorded)
     session.count = nextStates(relaxed, session.count, recorded.operation, answerOf(recorded)).at(0)
-    if (session.count === undefined) return session.since
-    if (countAfter(recorded) !== undefined) session.since = [recorded]
+    if (session.count === undefined) return [recorded, ...session.since]
+    if (countAfter(recorded) !== undefined) session.since = []
+    session.since.push(recorded)
   }
   return undefined
 }

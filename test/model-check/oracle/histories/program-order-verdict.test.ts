@@ -194,12 +194,14 @@ describe.each([["sequential", 8], ["causal", 6]] as const)("%s consistency", (co
     })
   })
 
-  it("explains a count that misses its reader's own addition", () => {
+  it("explains a count that misses its reader's own addition, starting with that count", () => {
     const history = laggingHistory({ ...counter, clients: 10, count: 500, lag: 5 })
     const value = history.filter(({ operation }) => operation._tag === "Add").length
     const read = ["p0", { _tag: "Read" }, { _tag: "ReadOk", value }] as const
     const late = inSequence([read, ["p0", { _tag: "Add", amount: 1 }, { _tag: "AddOk" }], read], 1e6)
-    expect(verdictOf(counter.object, [...history, ...late], consistency)).toMatchObject({ core: late })
+    expect(verdictOf(counter.object, [...history, ...late], consistency)).toMatchObject({
+      core: [late[2], late[0], late[1]],
+    })
   })
 
   it("confirms reads that are too stale for the recorded times to help", () => {
