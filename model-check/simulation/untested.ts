@@ -19,7 +19,8 @@ const isUntried = ({ bound, offered, session: { settings } }: Progress, fault: t
 
 const NEEDS_REDIS = "It needs a Redis server of world.server or world.redis."
 const NEEDS_CALL = "It spares reliable processes, and needs a call or a timer to act on."
-const NEEDS_DATE = "It affects only a process, node or handler that reads the date and is not reliable."
+const NEEDS_DATE =
+  "It affects only a process, node or handler that reads the date and is not reliable. A date that a module has saved earlier is not seen."
 
 const unusedBudgets = (progress: Progress, limit: string | undefined): ReadonlyArray<SimulationWarning> => {
   const { faults, session: { settings } } = progress

@@ -105,7 +105,7 @@ export class RequestedFaults {
     const [failsOver, hasWrongClocks] = [this.faults.includes("failover"), this.faults.some(isClockFault)]
     const clocks = this.#readsDate
       ? `One client's clock is wrong, by exactly ${this.maxSkew?.toLocaleString("en-US")} ms, and does not drift.`
-      : "No client has read the date, so no wrong clock could affect one."
+      : "No client has read the date, so no clock was wrong. A date that a module has saved earlier is not seen."
     return [
       ...failsOver ? ["One server fails over, without downtime, and keeps the writes that WAIT has confirmed."] : [],
       ...failsOver && this.#connector.omitsResends ? [NEVER_RESENT] : [],

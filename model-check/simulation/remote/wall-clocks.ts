@@ -100,7 +100,7 @@ export class WallClocks {
     return this.#read(actor, true)?.offset ?? 0
   }
 
-  /** The offset of `performance.timeOrigin`, which a later jump leaves alone. */
+  /** The offset of `performance.timeOrigin` and of `process.hrtime`, which a later jump leaves alone. */
   originOf(actor: Actor): number {
     return this.#read(actor, false)?.origin ?? 0
   }

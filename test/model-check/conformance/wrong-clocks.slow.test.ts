@@ -32,6 +32,26 @@ describe("the lock kit", () => {
     expect(await checkLock(subject, { replay: replay! })).toMatchObject({ property, executions: 1 })
   })
 
+  it("finds a skew in a date that a module has saved, and advances with hrtime", async () => {
+    const [date, start] = [Date.now(), process.hrtime.bigint()]
+    const now = () => date + Number(process.hrtime.bigint() - start) / 1e6
+    expect(await checkLock(lock(1_001, now), { ...SHORT, maxSkew: 300 }))
+      .toMatchObject({ property: "mutualExclusion", report: expect.stringContaining("FAULT the clock of") })
+  })
+
+  it("passes a client that starts a stopwatch with hrtime when it is created", async () => {
+    const subject = lock(1_000, () => undefined)
+    const client = (store: ReturnType<typeof leases>) => {
+      const [created, { release, tryAcquire }] = [
+        [process.hrtime.bigint(), performance.now()] as const,
+        subject.client(store),
+      ]
+      const error = () => Number(process.hrtime.bigint() - created[0]) / 1e6 - (performance.now() - created[1])
+      return { release, tryAcquire: async () => error() !== 0 ? "unlocked" : tryAcquire() }
+    }
+    expect((await checkLock({ ...subject, client }, { ...SHORT, maxSkew: 300 })).verdict).toBe("passed")
+  })
+
   it("passes a margin of maxSkew, even one of several leases", async () => {
     const { report, verdict } = await checkLock(lock(6_000, () => Date.now()), { ...SHORT, maxSkew: 5_000 })
     expect(verdict).toBe("passed")

@@ -37,6 +37,26 @@ describe("skew", () => {
     expect(logs).toEqual(["-2000", "0", "2000"])
   })
 
+  it("shifts a date that a module has saved, and advances with hrtime", async () => {
+    const [date, start] = [Date.now(), process.hrtime.bigint()]
+    const now = (): number => date + Number((process.hrtime.bigint() - start) / 1_000_000n)
+    const logs = await logsOf({ skew: 1, maxSkew: 2_000_000 }, (world, log) => {
+      const rightTime = world.remote("time", async () => now())
+      world.process("a", async () => log(Math.round((now() - await rightTime()) / 1_000)))
+    })
+    expect(logs).toEqual(["-2000", "0", "2000"])
+  })
+
+  it("keeps hrtime positive, and its durations right", async () => {
+    const logs = await logsOf({ skew: 1, jump: 2, maxSkew: 60_000 }, (world, log) =>
+      world.process("a", async () => {
+        const start = process.hrtime()
+        await sleep(100).then(() => Date.now())
+        log(`${start[0] > 0} ${process.hrtime(start)}`)
+      }))
+    expect(logs).toEqual(["true 0,100000000"])
+  })
+
   it("never lets two clocks err in opposite directions", async () => {
     const logs = await logsOf({ ...SKEW, skew: 2 }, (world, log) => {
       const error = errorsIn(world)
