@@ -50,6 +50,9 @@ export class LeaseTooLong extends Data.TaggedError("LeaseTooLong")<{
  * many ticks of the slowest clock pass no later than the election timeout does on the fastest one. The result is 0 if
  * no lease is safe.
  *
+ * Late timers do not shorten it, because the leader asks at each read whether its lease is due. If your own leader
+ * relies on a timer's callback instead, also subtract the time by which that timer can be late.
+ *
  * @param election - the shortest election timeout, in ticks of a follower's clock.
  * @category Raft
  *
