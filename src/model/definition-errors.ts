@@ -45,9 +45,12 @@ export class DomainNotEnumerable extends Data.TaggedError("DomainNotEnumerable")
   readonly of: string
   /** The part of the Schema that is infinite, or the number of its values. */
   readonly reason: string
+  /** What to do, if the domain is finite but too large. */
+  readonly remedy?: string
 }> {
   override get message(): string {
-    return `the domain of ${this.of} cannot be enumerated: ${this.reason}; use a finite Schema or an array of values`
+    const { of, reason, remedy = "use a finite Schema or an array of values" } = this
+    return `the domain of ${of} cannot be enumerated: ${reason}; ${remedy}`
   }
 }
 

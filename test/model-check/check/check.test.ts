@@ -556,7 +556,7 @@ describe("model validation", () => {
       /^the domain of parameter n of action act cannot be enumerated: a number is finite only if/,
     )
     expect(await message(action({ n: range(1, 2_000), m: range(1, 2_000) }))).toMatch(
-      /^the domain of action act cannot be enumerated: its parameters have 4000000 bindings/,
+      /^the domain of action act cannot be enumerated: its parameters have 4000000 combinations, and the limit is 1000000; give them fewer values, or split/,
     )
     const { always } = digits
     expect(await message({ ...counter, properties: { p: always({ s: Schema.String }, () => true) } })).toMatch(
