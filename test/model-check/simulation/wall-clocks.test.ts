@@ -57,6 +57,17 @@ describe("skew", () => {
     expect(logs).toEqual(["true 0,100000000"])
   })
 
+  it("shifts the nanoseconds of Effect's default clock, which would smooth a small error away", async () => {
+    const logs = await logsOf(SKEW, (world, log) => {
+      const error = errorsIn(world)
+      world.process(
+        "a",
+        async () => log(await error(() => Number(Effect.runSync(Clock.currentTimeNanos) / 1_000_000n))),
+      )
+    })
+    expect(logs).toEqual(["-500", "0", "500"])
+  })
+
   it("never lets two clocks err in opposite directions", async () => {
     const logs = await logsOf({ ...SKEW, skew: 2 }, (world, log) => {
       const error = errorsIn(world)
