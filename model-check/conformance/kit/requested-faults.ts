@@ -63,9 +63,6 @@ const HOW_TO_TRY = {
   maxSkew: "wrong clocks (the option maxSkew)",
 }
 
-const NEVER_RESENT = "After a failover, no command is sent again, although ioredis does that by default; add " +
-  "remote: { resend: true }, or return the server's URL from store."
-
 /** What one check has asked for. */
 export class RequestedFaults {
   readonly faults: ReadonlyArray<KitFault>
@@ -108,7 +105,6 @@ export class RequestedFaults {
       : "No client has read the date, so no clock was wrong. A date that a module has saved earlier is not seen."
     return [
       ...failsOver ? ["One server fails over, without downtime, and keeps the writes that WAIT has confirmed."] : [],
-      ...failsOver && this.#connector.omitsResends ? [NEVER_RESENT] : [],
       ...hasWrongClocks ? [clocks] : [],
     ]
   }

@@ -290,11 +290,11 @@ describe("a kit", () => {
 
   it.each(
     [
-      ["an ignored WAIT", lock(ignoringWait)],
+      ["an ignored WAIT", { ...lock(ignoringWait), remote: { resend: false } }],
       ...longRows(
         [
           ["no WAIT", lock(setNx)],
-          ["a resent WAIT", { ...lock(waiting), remote: { resend: true } }],
+          ["a resent WAIT", lock(waiting)],
           ["a bare majority", lock(setNx, 3)],
         ] as const,
       ),
@@ -327,10 +327,9 @@ describe("a kit", () => {
     expect((await checkIdempotency({ ...hasty, failover: true })).property).toBe("atMostOnce")
   })
 
-  long("passes a claim that WAIT confirms, and says that it has resent no command", async () => {
+  long("passes a claim that WAIT confirms only if that is not resent", async () => {
     const patient = { ...handler(async (redis) => await redis.wait(1, 100) > 0), failover: true }
-    const { limits, verdict } = await checkIdempotency(patient, SHORT)
-    expect(verdict).toBe("passed")
-    expect(limits).toContainEqual(expect.stringContaining("remote: { resend: true }"))
+    expect((await checkIdempotency(patient)).property).toBe("atMostOnce")
+    expect((await checkIdempotency({ ...patient, remote: { resend: false } }, SHORT)).verdict).toBe("passed")
   })
 })
