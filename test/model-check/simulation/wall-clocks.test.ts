@@ -177,6 +177,19 @@ describe("a failure with a wrong clock", () => {
     expect((await simulate(watched((read) => AsyncResource.bind(read)), { faults: SKEW })).verdict).toBe("holds")
   })
 
+  it("is incomplete if the setup has started a stopwatch with hrtime, until its process starts it", async () => {
+    const timed = (startsInSetup: boolean): Scenario => (world) => {
+      const early = startsInSetup ? process.hrtime.bigint() : undefined
+      world.process("a", async () => {
+        const start = early ?? process.hrtime.bigint()
+        assert(start <= await sleep(1).then(() => process.hrtime.bigint()))
+      })
+    }
+    expect(await lenientOutcome(timed(true), { faults: SKEW }))
+      .toMatch(/^incomplete: .* the setup reads process.hrtime .* move that reading into a process/)
+    expect((await simulate(timed(false), { faults: SKEW })).verdict).toBe("holds")
+  })
+
   it("says that each process is a machine, even under isolated", async () => {
     const { report, verdict } = await simulate((world) => {
       let last = 0
