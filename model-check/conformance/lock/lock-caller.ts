@@ -80,14 +80,16 @@ export class LockCaller {
   }
 
   /** Holds the lock for a percentage of the lease, and returns `false` if `isHeld` has done so. */
-  async work(percent: number): Promise<boolean> {
+  async work(percent: number, isExact = false): Promise<boolean> {
     const { detectsLoss, monitor, terms: { milliseconds } } = this.#context
     if (!detectsLoss) return sleep(milliseconds(percent), true)
     const checks = Math.min(MAX_CHECKS, Math.ceil(percent / CHECK_INTERVAL) || 1)
+    const timeOf = (check: number): number =>
+      isExact ? Math.round(milliseconds(percent) * check / checks) : check * milliseconds(percent / checks)
     let isLost = false
     // A program that checks less often may never see the first `false`, so the later results must be right too.
     for (let done = 0; done <= checks; done++) {
-      if (done > 0) await sleep(milliseconds(percent / checks))
+      if (done > 0) await sleep(timeOf(done) - timeOf(done - 1))
       if (await this.#isHeld() || isLost) continue
       isLost = true
       monitor.stepDown(this.id)

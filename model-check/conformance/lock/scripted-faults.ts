@@ -34,6 +34,35 @@ export const loseNextRequest = (world: World, count = 1): void => {
   actor.requestsToLose = count
 }
 
+/** Holds back the requests of the current process to the last few Redis servers, until a time. */
+export const delayRequests = async (world: World, count: number, until: number): Promise<void> => {
+  const [actor, execution] = [currentActor()!, currentExecution()]
+  const { events, failovers } = execution.agenda
+  const servers = failovers.servers.slice(-count).map(({ remote }) => remote)
+  execution.injected("late", actor.name)
+  world.note(`FAULT the requests of ${actor.name} to ${servers.map(({ name }) => name).join(" and ")} are late`)
+  // The condition is evaluated between any two steps, so it sees each request before that can arrive.
+  const holdBack = (): boolean => {
+    if (world.now >= until) return true
+    for (const event of events) {
+      const isAffected = event.kind === "request" && event.actor === actor && servers.includes(event.message.remote)
+      if (isAffected) event.held ??= { since: world.now, until }
+    }
+    return false
+  }
+  await Promise.all([world.until(holdBack), sleep(until - world.now)])
+}
+
+/** Fails the first Redis server over, with the loss of all its unconfirmed writes, unless the search has used the fault. */
+export const failOver = (): void => {
+  const execution = currentExecution()
+  const { budgets, failovers: { servers: [server] } } = execution.agenda
+  if (budgets.failover === 0 || server === undefined) return
+  budgets.failover--
+  execution.injected("failover", server.remote.name)
+  server.failOver(server.unconfirmed)
+}
+
 /**
  * Calls a synchronous method of a client outside its process, but on its clock.
  *

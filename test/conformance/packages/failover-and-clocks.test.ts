@@ -63,6 +63,14 @@ describe("a failover", () => {
     expect(report).toMatch(/mutualExclusion is violated[^]*fails over, and loses/)
   })
 
+  it("finds a bare majority early, even if lost commands are resent", async () => {
+    const lock = { ...subject(redlock, 3, REDLOCK_LEASE), failover: true, remote: { resend: true } }
+    const { executions, replay, report } = await checkLock(lock, { effort })
+    expect(report).toMatch(/mutualExclusion is violated[^]*are late[^]*fails over, and loses/)
+    expect(executions).toBeLessThan(20)
+    expect(await checkLock(lock, { replay: replay! })).toMatchObject({ property: "mutualExclusion", executions: 1 })
+  })
+
   it("of one server in three gives redlock two holders without the simulation", async () => {
     const [busy, failing] = fixture.redis
     const take = () => new Redlock(fixture.redis, { retryCount: 0 }).acquire(["job"], 600_000)

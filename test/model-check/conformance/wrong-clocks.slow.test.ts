@@ -71,6 +71,32 @@ describe("the lock kit", () => {
     expect(limits).toContainEqual(expect.stringContaining("No client has read the date"))
   })
 
+  it.each([
+    ["the store keeps the lease as declared", 1_000, false],
+    ["the store keeps the lease for longer", 1_030, false],
+    ["the holder renews the lease", 1_000, true],
+  ])("finds a deadline on a clock that is set back, if %s", async (_, ttl, renews) => {
+    const client = (store: ReturnType<typeof leases>, id: string) => {
+      let [deadline, renewal] = [0, undefined as NodeJS.Timeout | undefined]
+      const take = async (start = Date.now()) => await store.take(id, ttl) && Boolean(deadline = start + 1_000)
+      return {
+        async tryAcquire() {
+          if (!await take()) return false
+          if (renews) renewal = setInterval(() => take().catch(() => clearInterval(renewal)), 333)
+          return true
+        },
+        isHeld: () => Date.now() < deadline,
+        release() {
+          clearInterval(renewal)
+          return store.free(id)
+        },
+      }
+    }
+    const subject = { lease: 1_000, renews, detectsLoss: true, sharedClient: false, store: leases, client }
+    const { report } = await checkLock(subject, { maxSkew: 40, without: ["skew", "late", "pause"] })
+    expect(report).toMatch(/mutualExclusion[^]*jumps back by 40 ms/)
+  })
+
   it("asks each candidate on its own clock, which only a jump makes it trust for too long", async () => {
     const election = {
       lease: 900,
