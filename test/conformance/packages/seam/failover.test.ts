@@ -291,10 +291,10 @@ describe("a kit", () => {
   it.each(
     [
       ["an ignored WAIT", { ...lock(ignoringWait), remote: { resend: false } }],
+      ["a resent WAIT", lock(waiting)],
       ...longRows(
         [
           ["no WAIT", lock(setNx)],
-          ["a resent WAIT", lock(waiting)],
           ["a bare majority", lock(setNx, 3)],
         ] as const,
       ),

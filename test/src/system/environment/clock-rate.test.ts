@@ -100,7 +100,7 @@ describe("a system with a drift of 1 %", () => {
   it("runs on nodes whose ticks differ by at most that drift", () => {
     const { definition } = election()
     const conflictAt = (milliseconds: number, tick: number) =>
-      timingOf(definition, definition.processes[1].process, { name: "c1", milliseconds } as never)
+      timingOf(definition, definition.processes[1].process, { name: "c1", milliseconds })
         .conflict("c2", { tick })
     for (let factor = 1; factor <= 20; factor++) expect(conflictAt(99 * factor, 101 * factor)).toBeUndefined()
     expect(conflictAt(99, 102)).toContain("more drift than the clock")
