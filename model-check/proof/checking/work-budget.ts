@@ -34,7 +34,7 @@ const SAMPLE_GROWTH = 9 / 8
 /** The number of events whose handlers a sample runs. */
 const EVENTS = 4
 
-/** The engine validates, copies and hashes each value of a state, which takes at least as long as so many operations. */
+/** The engine validates, copies and hashes each value of a state, which takes at least as long as this many operations. */
 const OPERATIONS_PER_VALUE = 20
 
 const valuesIn = (value: unknown): number =>

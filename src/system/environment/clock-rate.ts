@@ -30,7 +30,7 @@ export const clockRate = (given: Ticks): Ticks => {
 
 const gcd = (one: bigint, other: bigint): bigint => other === 0n ? one : gcd(other, one % other)
 
-/** A rate in the smallest whole numbers: `min` to `max` local ticks `per` so many global ticks. */
+/** A rate in the smallest whole numbers: `min` to `max` local ticks in `per` global ticks. */
 export const rateInWholeNumbers = (rate: Ticks): Record<"min" | "max" | "per", bigint> => {
   const decimals = [rate.min, rate.max, 1].map(BigDecimal.fromNumberUnsafe)
   const digits = Math.max(...decimals.map(({ scale }) => scale))
