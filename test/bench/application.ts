@@ -14,7 +14,7 @@ const { magicLinkScenario } = await import(new URL("../conformance/applications/
 const LIMITS = { maxExecutions: 500, maxSeconds: 600, stallSeconds: 100 }
 
 console.log("| version | `isolated` | verdict | executions | CPU s |\n|---|---|---|--:|--:|")
-for (const [version, name] of [["1.6.10", "better-auth-faulty"], ["1.7.30", "better-auth"]]) {
+for (const [version, name] of [["1.6.10", "better-auth-faulty"], ["1.7.33", "better-auth"]]) {
   await using used = new AsyncDisposableStack()
   const url = `postgres://postgres@127.0.0.1:${used.use(await postgresServer()).port}/postgres`
   const admin = used.adopt(new Client(url), (client) => client.end())

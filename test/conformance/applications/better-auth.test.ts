@@ -32,7 +32,7 @@ it("1.6.10 opens two sessions with one magic link", async () => {
   expect(report.split("\n").length).toBeLessThan(40)
 })
 
-it("1.7.30 opens one", async () => {
+it("1.7.33 opens one", async () => {
   const { report } = await explore("better-auth")
   expect(report).toMatch(/^holds/)
 })
