@@ -9,6 +9,7 @@
  * @module
  */
 import { encode } from "../model/values/encoding.ts"
+import { ReturnOverride } from "../model/values/immutable-cache.ts"
 import { isObject } from "../model/values/plain.ts"
 
 const PRIME = 2n ** 127n - 1n
@@ -52,13 +53,9 @@ export class Elements {
   }
 }
 
-/** A constructor that returns its argument, so that a subclass adds its private field to a plain object. */
-const Plain = function(value: object) {
-  return value
-} as unknown as new(value: { readonly fingerprint: bigint }) => { readonly fingerprint: bigint }
-
 /** Plain data that consists of a fingerprint, and carries the contents where no comparison looks. A copy loses them. */
-export class Fingerprinted<A> extends Plain {
+export class Fingerprinted<A> extends ReturnOverride {
+  declare readonly fingerprint: bigint
   readonly #contents: A
 
   constructor(fingerprint: bigint, contents: A) {

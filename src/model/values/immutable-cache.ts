@@ -6,7 +6,7 @@
  */
 
 /** A constructor that returns its argument, so a subclass adds its private fields to an existing object. */
-const ReturnOverride = function(value: object) {
+export const ReturnOverride = function(value: object) {
   return value
 } as unknown as new(value: object) => object
 
