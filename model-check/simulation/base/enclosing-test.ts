@@ -1,12 +1,15 @@
 /**
  * Ties a search to the test that has started it. A runner abandons a test that times out, and the search would then
- * reset the data of later tests. So a test ends only after its searches, and one that has failed stops them.
+ * reset the data of later tests. So a test ends only after its searches, and one that has failed stops them, and starts
+ * no more.
  *
- * Jest has no public hook for the end of the running test. Vitest cannot tell which test is calling, so a search that
- * starts after its test has timed out counts as one of the next test.
+ * Jest does not tell which `beforeAll` is calling, and `node:test` not whether that hook has timed out. Vitest without
+ * `isolate` loads this module for only one file. In the others, a search that starts after its test has timed out counts
+ * as one of the next test.
  *
  * @module
  */
+import { AsyncLocalStorage } from "node:async_hooks"
 import { EventLoop } from "./event-loop.ts"
 
 /** Runs when a test ends, which waits for it. It returns the messages that the test should show. */
@@ -24,16 +27,44 @@ interface Task {
   readonly file: Task
   readonly tasks?: ReadonlyArray<Task>
   readonly result?: { readonly state: string }
-  readonly context: { onTestFinished(hook: () => Promise<void>, timeout: number): void }
+  readonly context: { readonly signal: AbortSignal; onTestFinished(hook: () => Promise<void>, timeout: number): void }
+}
+
+type Around = (run: () => Promise<void>, context: { readonly task: Task }) => Promise<void>
+
+interface SuiteHooks {
+  readonly afterAll: Array<() => Promise<void>>
+  /** Vitest has these from 4.1. */
+  readonly aroundAll?: Array<Around>
+  readonly aroundEach?: Array<Around>
 }
 
 /** The globals of Vitest's workers. With them, this module need not import Vitest. */
 interface Vitest {
-  readonly __vitest_worker__?: { readonly current?: Task }
+  readonly __vitest_worker__?: { readonly current?: Task; readonly filepath?: string }
   readonly __vitest_index__?: {
-    readonly TestRunner?: { getSuiteHooks(suite: Task): { readonly afterAll: Array<() => Promise<void>> } }
+    readonly TestRunner?: { getSuiteHooks(suite: Task): SuiteHooks }
+    beforeAll(hook: () => void): void
   }
 }
+
+interface JestTest {
+  readonly errors: Array<unknown>
+}
+
+/** The listeners of jest-circus's `addEventHandler`. Jest awaits each. */
+const JEST_HANDLERS = Symbol.for("EVENT_HANDLERS")
+
+/** Has the object of `expect.getState()`. */
+const JEST_MATCHERS = Symbol.for("$$jest-matchers-object")
+
+interface Jest {
+  readonly [JEST_HANDLERS]?: Array<(event: { readonly name: string; readonly test?: JestTest }) => Promise<void>>
+  readonly [JEST_MATCHERS]?: { readonly state: { currentTestIdentity?(): JestTest | undefined } }
+}
+
+/** The tests in which a search may be running, or `"failed"` if its test has failed and no longer waits for it. */
+type Running = ReadonlyArray<Test> | "failed"
 
 /**
  * The hooks of each test's unfinished searches. A kit runs hundreds, so they share one hook of the runner. A test stays
@@ -43,10 +74,30 @@ const hooks = new WeakMap<object, Set<Hook>>()
 
 const hasFailure = ({ result, tasks = [] }: Task): boolean => result?.state === "fail" || tasks.some(hasFailure)
 
+const suiteHooksOf = (suite: Task): SuiteHooks | undefined =>
+  (globalThis as Vitest).__vitest_index__?.TestRunner?.getSuiteHooks(suite)
+
+/** The test or suite of Vitest that has started the running code. Vitest itself knows only the latest. */
+const caller = new AsyncLocalStorage<Task>()
+
+/** The public `aroundEach` would change when a test's automatic fixtures start, so the hooks are added directly. */
+const followCallers = (suite: Task): void => {
+  const own = suiteHooksOf(suite)
+  own?.aroundAll?.push((run) => caller.run(suite, run))
+  if (suite === suite.file) own?.aroundEach?.push((run, { task }) => caller.run(task, run))
+  for (const task of suite.tasks ?? []) if (task.tasks !== undefined) followCallers(task)
+}
+
+// The first search may already be too late, so this happens on import. A file has its hooks once it has been collected.
+const { __vitest_index__: vitest, __vitest_worker__: worker } = globalThis as Vitest
+const followFile = (): void => worker?.current && followCallers(worker.current.file)
+if (worker?.current?.file.result !== undefined) followFile()
+else if (worker?.filepath !== undefined) vitest?.beforeAll(followFile)
+
 /** Any of the concurrent tests may be calling, so this lists all that run. */
-const runningInVitest = (task: Task): ReadonlyArray<Test> => {
+const runningBelow = (task: Task): ReadonlyArray<Test> => {
   if (task.result?.state !== "run" && !hooks.has(task)) return []
-  const inner = task.tasks?.flatMap(runningInVitest) ?? []
+  const inner = task.tasks?.flatMap(runningBelow) ?? []
   if (inner.length > 0) return inner
   const onEnd = (hook: Hook): void => {
     const end = async (): Promise<void> => {
@@ -55,24 +106,48 @@ const runningInVitest = (task: Task): ReadonlyArray<Test> => {
     }
     // No timeout: the execution in progress has limits of its own, and the data must be restored after it.
     if (task.tasks === undefined) task.context.onTestFinished(end, 0)
-    else (globalThis as Vitest).__vitest_index__?.TestRunner?.getSuiteHooks(task).afterAll.push(end)
+    else suiteHooksOf(task)?.afterAll.push(end)
   }
   return [{ key: task, onEnd }]
 }
 
-const runningInNode = (controller: AbortController): ReadonlyArray<Test> => {
+/** A test is in the state `fail` after `expect.soft` too, and then continues. */
+const isAbandoned = ({ context, result, tasks }: Task): boolean =>
+  tasks === undefined ? context.signal.aborted : result?.state === "fail"
+
+const runningInVitest = (file: Task): Running => {
+  const task = caller.getStore()
+  return task !== undefined && isAbandoned(task) && !hooks.has(task) ? "failed" : runningBelow(file)
+}
+
+const runningInJest = (handlers: NonNullable<Jest[typeof JEST_HANDLERS]>): Running => {
+  const test = (globalThis as Jest)[JEST_MATCHERS]?.state.currentTestIdentity?.()
+  if (test === undefined) return []
+  if (test.errors.length > 0 && !hooks.has(test)) return "failed"
+  const onEnd = (hook: Hook): void =>
+    void handlers.push(async (event) => {
+      if (event.name !== "test_done" || event.test !== test) return
+      for (const message of await hook(test.errors.length > 0)) test.errors.push(new Error(message))
+    })
+  return [{ key: test, onEnd }]
+}
+
+const runningInNode = (): Running => {
   const context = process.getBuiltinModule("node:test")?.getTestContext()
   if (context === undefined || !("after" in context)) return []
-  if (context.signal.aborted && !hooks.has(context.signal)) {
-    if (!context.passed) controller.abort(new Error("The search did not start, because its test had already failed."))
-    return []
-  }
+  if (context.signal.aborted && !hooks.has(context.signal)) return context.passed ? [] : "failed"
   const onEnd = (hook: Hook): void =>
     context.after(async () => {
       // Node drops the error of a hook if its test has already failed.
       for (const message of await hook(!context.passed)) context.diagnostic(message)
     })
   return [{ key: context.signal, onEnd }]
+}
+
+const runningTests = (): Running => {
+  const { __vitest_worker__: { current } = {}, [JEST_HANDLERS]: handlers } = globalThis as Vitest & Jest
+  if (current !== undefined) return runningInVitest(current.file)
+  return handlers === undefined ? runningInNode() : runningInJest(handlers)
 }
 
 const hooksOf = ({ key, onEnd }: Test): Set<Hook> =>
@@ -101,8 +176,9 @@ const hooksOf = ({ key, onEnd }: Test): Set<Hook> =>
  */
 export const withinTest = async <A>(search: (signal: AbortSignal) => Promise<A>): Promise<A> => {
   const controller = new AbortController()
-  const current = (globalThis as Vitest).__vitest_worker__?.current
-  const lists = (current ? runningInVitest(current.file) : runningInNode(controller)).map(hooksOf)
+  const tests = runningTests()
+  if (tests === "failed") controller.abort(new Error("The search did not start, because its test had already failed."))
+  const lists = tests === "failed" ? [] : tests.map(hooksOf)
   const outcome = search(controller.signal)
   let remaining = lists.length
   let hasAnyFailed = false

@@ -70,17 +70,33 @@ describe("hook", () => {
   test("never runs", () => {})
 })
 isQuiet("after a hook")
-`
 
-/** Only node:test can tell which test is calling. */
-const IN_NODE = `
-import { afterEach, before, describe, test } from "node:test"
-const beforeAll = (hook, timeout) => before(hook, { timeout })
-${TESTS}
 const next = Promise.withResolvers()
 test("times out before its search", { timeout: 1 }, () => next.promise.then(() => simulate(counting(1))))
 isQuiet("after a late start", next.resolve)
+
+test("searches again", async () => console.log("PASSED at last", (await simulate(counting(1))).verdict))
 `
+
+/** Only Vitest tells that a hook has timed out. */
+const IN_VITEST = `${TESTS}
+const afterHook = Promise.withResolvers()
+describe("late hook", () => {
+  beforeAll(() => afterHook.promise.then(() => simulate(counting(1))), 1)
+  test("never runs", () => {})
+})
+isQuiet("after a late start in a hook", afterHook.resolve)
+
+test("fails softly", async () => {
+  expect.soft(1).toBe(2)
+  console.log("PASSED after a soft failure", (await simulate(counting(1))).verdict)
+})
+`
+
+const IN_NODE = `
+import { afterEach, before, describe, test } from "node:test"
+const beforeAll = (hook, timeout) => before(hook, { timeout })
+${TESTS}`
 
 const CONFIGURATION = `export default {
   test: { globals: true, testTimeout: 0, experimental: { viteModuleRunner: false, nodeLoader: false } },
@@ -90,10 +106,10 @@ it.each([
   [
     "Vitest",
     [fileURLToPath(inRepository("node_modules/vitest/vitest.mjs")), "run", "--disableConsoleIntercept"],
-    TESTS,
-    [],
+    IN_VITEST,
+    ["after a late start in a hook", "after a soft failure holds"],
   ],
-  ["node:test", ["--test-force-exit", "search.test.js"], IN_NODE, ["after a late start"]],
+  ["node:test", ["--test-force-exit", "search.test.js"], IN_NODE, []],
 ])("%s stops the search of a test that has failed, and shows its report", (_, args, tests, further) => {
   const url = project({ "search.test.js": tests, "vitest.config.js": CONFIGURATION })
   const { stderr, stdout } = spawnSync(process.execPath, args, {
@@ -109,6 +125,8 @@ it.each([
     "beside a failure holds",
     "after concurrent tests",
     "after a hook",
+    "after a late start",
+    "at last holds",
     ...further,
   ])
   expect(stdout + stderr).toMatch(/The simulation was stopped.*\n.*but the search was stopped[^]*isolated: true/)
