@@ -3,7 +3,14 @@
  *
  * @module
  */
-import { type AnyNode, type BinaryExpression, type CallExpression, type MemberExpression, parse } from "acorn"
+import {
+  type AnyNode,
+  type BinaryExpression,
+  type CallExpression,
+  type ExpressionStatement,
+  type MemberExpression,
+  parse,
+} from "acorn"
 import type { ConditionRuntime } from "./condition-runtime.ts"
 
 /** The name under which the rewritten condition expects its runtime. */
@@ -96,6 +103,12 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
     return Object.fromEntries(names.map((name) => [name, runtime.site("")]))
   }
 
+  /** Code that evaluates to the value of an expression whose truth is tested. */
+  const tested = (node: AnyNode): string =>
+    node.type === "LogicalExpression" && node.operator !== "??"
+      ? `(${tested(node.left)} ${node.operator} ${tested(node.right)})`
+      : call("truth", `(${valueOf(node)})`, siteOf(node))
+
   /** Code that evaluates to the value of an expression. */
   const valueOf = (node: AnyNode): string => {
     switch (node.type) {
@@ -103,13 +116,21 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
         return `(${call("value", readingsOf(node))})`
       case "BinaryExpression":
         return binary(node)
+      case "LogicalExpression":
+        return node.operator === "??"
+          ? around(node)
+          : `(${tested(node.left)} ${node.operator} (${valueOf(node.right)}))`
+      case "ConditionalExpression":
+        return `(${tested(node.test)} ? (${valueOf(node.consequent)}) : (${valueOf(node.alternate)}))`
       case "UnaryExpression":
         if (node.operator === "delete") throw new Unsupported("a condition cannot change the state; remove delete")
-        return node.operator === "!" && node.argument.type === "MemberExpression"
+        if (node.operator !== "!") return around(node)
+        return node.argument.type === "MemberExpression"
           ? call("not", readingsOf(node.argument), siteOf(node.argument))
-          : around(node)
+          : `!${tested(node.argument)}`
       case "CallExpression":
         if (node.callee.type === "MemberExpression") return methodCall(node, node.callee)
+        if (textOf(node.callee) === "Boolean" && node.arguments.length === 1) return `(!!${tested(node.arguments[0])})`
         return textOf(node.callee) === "String" ? call("text", ...node.arguments.map(valueOf)) : around(node)
       case "TemplateLiteral":
         return `\`${
@@ -144,5 +165,6 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
     }
   }
 
-  return valueOf(parse(source, { ecmaVersion: "latest" }))
+  const [statement] = parse(source, { ecmaVersion: "latest" }).body
+  return tested((statement as ExpressionStatement).expression)
 }

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { Option } from "effect"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import { isView } from "../../src/model/values/collection-view.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
@@ -50,6 +51,9 @@ const MAX_SEEN = 6
 
 /** The number of characters that are shown of each. */
 const MAX_LABEL = 80
+
+/** The methods of a list that take the result of their callback as a condition. */
+const TESTS_ITEMS = /^(?:some|every|filter|find\w*)$/
 
 /** The reading of a process that has its fields in the tables. */
 class Row {
@@ -97,6 +101,14 @@ const isShownAs = (value: unknown, text: unknown): boolean =>
 const fieldOf = (parent: any, key: PropertyKey): Readings => {
   const value = parent?.[key]
   return value !== undefined || (isObject(parent) && Object.hasOwn(parent, key)) ? [value] : []
+}
+
+/** Returns a value that serves as a condition. To a reader, `none` is false, but JavaScript takes it for true. */
+const truthOf = (value: unknown, subject: string): unknown => {
+  if (value !== "none" && !(isObject(value) && !isView(value) && Option.isOption(value) && Option.isNone(value))) {
+    return value
+  }
+  throw new TypeError(`${subject} is shown as none, which would count as true; compare it with "none"`)
 }
 
 /** The functions that a rewritten condition calls. It remembers enough to explain a search without a match. */
@@ -187,6 +199,12 @@ export class ConditionRuntime {
     if (Array.isArray(target) && method === "join") {
       return target.map((item) => this.text(item ?? "")).join(sought[0] as string | undefined)
     }
+    const [test] = sought
+    if (Array.isArray(target) && TESTS_ITEMS.test(method) && typeof test === "function") {
+      const check = test === Boolean ? (item: unknown) => item : test
+      const subject = `an item of ${site.text}, or the callback's result,`
+      return target[method as "some"]((...item) => truthOf(check(...item), subject))
+    }
     const isSought = (item: unknown): boolean => this.equals(this.readings(item), sought)
     // A set of the state compares by value, and rejects a member that it can never have.
     if (method === "has" && isView(target)) return target.has(this.#nameOf(this.value(sought)))
@@ -217,9 +235,14 @@ export class ConditionRuntime {
     return isEqual
   }
 
-  /** The operator `!` on a field. It may have been meant to find a text such as `none`, which is truthy. */
+  /** An operand whose truth is tested. */
+  truth(value: unknown, at: number): unknown {
+    return truthOf(value, this.#sites[at].text)
+  }
+
+  /** The operator `!` on a field. It may have been meant to find a text such as `idle`, which is truthy. */
   not(field: Readings, at: number): boolean {
-    const [value] = field
+    const value = this.truth(field[0], at)
     this.#record(this.#sites[at], field, "is never falsy", !value || value === true)
     return !value
   }

@@ -286,6 +286,37 @@ describe("the shortest-path search", () => {
   })
 })
 
+describe("a search for a value that is shown as none", () => {
+  const { action, model } = variables({ vote: ["none", "a"], leader: [null, "a"] })
+  const explorer = new Explorer(model({
+    name: "a voter",
+    initial: { vote: "none", leader: null },
+    actions: { vote: action(() => ({ vote: "a", leader: "a" })) },
+  }))
+  const find = (expression: string) => Effect.runPromise(explorer.find([], { expression }))
+
+  it.each([
+    "vote && true",
+    "!s.vote",
+    "!vote",
+    "(leader || vote) ? true : false",
+    "[vote].some((one) => one)",
+    "[vote].filter(Boolean).length > 0",
+  ])("does not take it for true in %s", async (expression) => {
+    expect(await find(expression)).toEqual({ none: expect.stringContaining(`compare it with "none"`) })
+  })
+
+  it.each([
+    `vote !== "none"`,
+    `Boolean(leader && vote === "a")`,
+    `(leader || "none") !== "none"`,
+    `(leader || vote) === "a"`,
+    "[leader].filter(Boolean).length > 0",
+  ])("finds %s", async (expression) => {
+    expect(await find(expression)).toEqual({ way: ["vote"] })
+  })
+})
+
 describe("a search that names fields", () => {
   const Role = Schema.Union([Schema.TaggedStruct("Idle", {}), Schema.TaggedStruct("Busy", { jobs: Schema.Int })])
   const { action, model } = variables({ role: Role, notes: Schema.Array(Schema.Struct({ text: Schema.String })) })
