@@ -121,10 +121,12 @@ export const filesIn = (
   return { files: [...direct, ...indirect], skipped }
 }
 
+const listOf = (skipped: ReadonlyArray<Skipped>): string => [...new Set(skipped.map(({ path }) => path))].join(", ")
+
 const notesOn = (skipped: ReadonlyArray<Skipped>): ReadonlyArray<string> =>
   Array.from(
     Map.groupBy(skipped, ({ reason }) => reason),
-    ([reason, group]) => `skipped ${SKIPPED[reason]}: ${[...new Set(group.map(({ path }) => path))].join(", ")}`,
+    ([reason, group]) => `skipped ${SKIPPED[reason]}: ${listOf(group)}`,
   )
 
 /** The arguments of a command, with files in place of folders and patterns. */
@@ -141,9 +143,14 @@ interface Arguments {
  * precedence over a folder (write `./consensus` for the folder), and a folder over a family.
  * Test files are skipped if other files are given too, as after shell expansion.
  *
- * @returns the expanded arguments. Fails with {@link UsageError} if a folder or pattern has no model file.
+ * @returns the expanded arguments. Fails with {@link UsageError} if a folder or pattern has no model file, or, under
+ *   `strict`, a file of which only the user knows whether it is a model or an application.
  */
-export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite>, given: ReadonlyArray<string>) {
+export const withFiles = Effect.fnUntraced(function*(
+  suites: ReadonlyArray<Suite>,
+  given: ReadonlyArray<string>,
+  { strict }: { readonly strict: boolean } = { strict: false },
+) {
   const unnamed = new Set<string>()
   const named = given.every(isTest) ? given : given.filter((argument) => !isTest(argument))
   const targets: Array<string> = []
@@ -164,7 +171,14 @@ export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite
     skipped.push(...found?.skipped ?? [])
   }
   const absolute = new Set(targets.map((target) => resolve(target)))
-  const notes = notesOn(skipped.filter(({ path }) => !absolute.has(resolve(path))))
-  const result: Arguments = { targets, unnamed, notes }
+  const unchecked = skipped.filter(({ path }) => !absolute.has(resolve(path)))
+  const doubtful = unchecked.filter(({ reason }) => reason === "application")
+  if (strict && doubtful.length > 0) {
+    return yield* new UsageError(
+      `--strict does not skip ${listOf(doubtful)}, which may export a model, or else start an application; ` +
+        "name each model's file too, and pass a narrower folder or pattern to leave an application out",
+    )
+  }
+  const result: Arguments = { targets, unnamed, notes: notesOn(unchecked) }
   return result
 })

@@ -103,6 +103,20 @@ describe("model file discovery", () => {
     expect(filesIn(folder)!.skipped).toContainEqual({ path: `${folder}/server.ts`, reason: "application" })
   })
 
+  it("under --strict, rejects a file that may be a model or an application, until it is named or left out", async () => {
+    const folder = scratchFolder({
+      "lease.ts": model,
+      "lease.test.ts": `import "vitest"\nimport "./lease.ts"`,
+      "server.ts": `import "express"\nexport const port = 1`,
+      "sized.ts": `import "node:fs"\nexport { lease } from "./lease.ts"`,
+    })
+    const strictly = (...given: Array<string>) => Effect.runPromise(withFiles(suites, given, { strict: true }))
+    await expect(strictly(folder)).rejects.toThrow(/^--strict does not skip .*sized\.ts, which may/)
+    expect((await strictly(folder, `${folder}/sized.ts`)).targets).toHaveLength(2)
+    expect((await strictly(`${folder}/!(sized).ts`)).targets).toHaveLength(1)
+    expect(await found(folder)).toHaveLength(1)
+  })
+
   it("finds a model that uses Effect and assertions, whichever packages the file of its variables uses", () => {
     expect(below({
       "lease.ts": `import "lodash"\nimport "./settings.ts"\n${model}`,
