@@ -22,6 +22,7 @@ describe("the result of a final check", () => {
   it.each<[string, () => unknown]>([
     ["[ true, false ]", () => [2, 1].map((count) => count === 2)],
     ["[ false ]", () => Promise.all([1].map(async (count) => count === 2))],
+    ["[ Promise { false } ]", () => [1].map(async (count) => count === 2)],
     ["[Function: isPaid]", () => isPaid],
     ["Error: lost", () => isPaid() || new Error("lost")],
     ["RangeError: lost", async () => isPaid() || new RangeError("lost")],
