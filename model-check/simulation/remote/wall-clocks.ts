@@ -35,7 +35,8 @@ const SHARED =
   "call world.load only inside processes, or use world.start."
 
 const OFFSETS =
-  "A wrong clock is off by exactly faults.maxSkew, and does not drift. Servers and fakes have the right time."
+  "A wrong clock is off by exactly faults.maxSkew, and does not drift. Servers and fakes have the right time. " +
+  "A date that a module saved before the simulation is never wrong, even if performance.now advances it."
 
 interface Clock {
   offset: number
