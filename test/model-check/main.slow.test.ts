@@ -12,8 +12,12 @@ it.each([["bun", "Bun"], ["deno", "Deno"]])("the command names the Node that it 
   })
 })
 
-it("the command names the Node that it needs under an older one", async () => {
+it("the command names the Node that it needs, and where the older one is", async () => {
   const NODE_OPTIONS = `--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'26.0.0'})`
   expect(await touchstoneWith({ NODE_OPTIONS }, "check", "consensus"))
-    .toEqual({ status: 2, stdout: "", stderr: "touchstone needs Node 26.1 or later, but this is Node 26.0.0\n" })
+    .toEqual({
+      status: 2,
+      stdout: "",
+      stderr: `touchstone needs Node 26.1 or later, but this is Node 26.0.0, at ${process.execPath}\n`,
+    })
 })
