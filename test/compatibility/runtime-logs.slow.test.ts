@@ -2,6 +2,7 @@
  * Each release ran the systems of `deployments.mjs`, and wrote `logs`. The client of Raft and of Multi-Paxos appended
  * `v0` to `v4` to a list; two-phase commit committed `t1` and aborted `t2`, against which p2 voted.
  */
+import { Equal } from "effect"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
@@ -47,5 +48,22 @@ describe.each(["0.3.0", "0.4.0"])("the logs of %s", (version) => {
     const committed = { vote: "yes", decision: "committed" }
     expect(await statesOf("t1")).toMatchObject([{ committed: true }, committed, committed])
     expect(await statesOf("t2")).toMatchObject([{ committed: false }, { vote: "yes" }, { vote: "no" }])
+  })
+})
+
+describe("a log of 0.19.0", () => {
+  const project = releasedProject("0.19.0")
+
+  it("restores the values that JSON lacks, and its node continues", async () => {
+    const { stateAfter, values } = await import(pathToFileURL(join(project, "values.mjs")).href)
+    const [port] = await freePorts(1)
+    const directory = join(project, "logs/values")
+    const node = await run(values, { name: "a", peers: { a: `127.0.0.1:${port}` }, directory })
+    onTestFinished(node.close)
+    const state: any = await node.state()
+    expect(Object.entries(stateAfter(3)).filter(([name, value]) => !Equal.equals(state[name], value))).toEqual([])
+    expect(state.map.get("zero")).toBe(-0)
+    await node.choose("count", {})
+    expect(await node.state()).toMatchObject({ count: 4 })
   })
 })

@@ -15,7 +15,7 @@ interface Stored {
 
 const fileOf = (release: string, name: string): URL =>
   new URL(`../../compatibility/${release}/${name}`, import.meta.url)
-const stored = ["0.7.0", "0.10.0", "0.17.0"].flatMap((release) =>
+const stored = ["0.7.0", "0.10.0", "0.17.0", "0.19.0"].flatMap((release) =>
   readFileSync(fileOf(release, "postgres-tokens.jsonl"), "utf8").trim().split("\n")
     .map((line): Stored => ({ ...JSON.parse(line), release }))
 )
