@@ -111,9 +111,9 @@ const runningBelow = (task: Task): ReadonlyArray<Test> => {
   return [{ key: task, onEnd }]
 }
 
-/** A test is in the state `fail` after `expect.soft` too, and then continues. */
+/** A test is in the state `fail` after `expect.soft` too, and then continues. Vitest 4 keeps its signal for a retry. */
 const isAbandoned = ({ context, result, tasks }: Task): boolean =>
-  tasks === undefined ? context.signal.aborted : result?.state === "fail"
+  tasks === undefined ? context.signal.aborted && result?.state !== "run" : result?.state === "fail"
 
 const runningInVitest = (file: Task): Running => {
   const task = caller.getStore()

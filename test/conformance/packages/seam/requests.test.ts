@@ -19,7 +19,7 @@ it.each([false, true])("shows each request with the user's line (daemon: %s)", a
   })
   const lines = [/select \$1::int.*'7'/, /SET key value/, /LPOP key/]
     .map(({ source }) => Number(new RegExp(`${source}.*requests.test.ts:(\\d+)`).exec(report)?.[1]))
-  expect(lines.map((line) => line - lines[0]), report).toEqual([0, 1, 2])
+  expect(lines.map((line) => line - lines[0]), `in ${report}`).toEqual([0, 1, 2])
   expect(report).toContain("{ n: 7, ok: true }")
   expect(report).not.toContain("node_modules")
 })
