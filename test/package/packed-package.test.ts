@@ -354,10 +354,12 @@ describe("installed into an empty folder", () => {
       join(project, "vitest.test.ts"),
       `${simulated("vitest")}import "touchstone/vitest"
 import { expect } from "vitest"
-test("matches", () => expect(scenario).toHoldInSimulation())`,
+test("matches", () => expect(scenario).toHoldInSimulation())
+let attempts = 0
+test("is retried after a timeout", { retry: 1 }, () => attempts++ === 0 ? new Promise(() => {}) : assertSimulation(scenario))`,
     )
     expect(await execute(join(project, "node_modules/.bin/vitest"), ["run"], project))
-      .toMatchObject({ status: 0, output: expect.stringContaining("2 passed") })
+      .toMatchObject({ status: 0, output: expect.stringContaining("3 passed") })
   })
 
   it("runs a check, a simulation and the README's kit under tsx", async () => {
