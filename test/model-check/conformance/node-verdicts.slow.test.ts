@@ -60,14 +60,14 @@ long("shows the late vote that a Raft candidate counts", async () => {
   expect(report).toMatch(/FAULT late: .*'Vote', isGranted: true[^]*lines in between/)
 })
 
-// If the kit finds one of these, move it to the other bugs, and update the limits in docs/conformance-clusters.md.
+// If the kit finds one of these, move it to the other bugs, and update docs/limits.md.
 long("the default effort misses a bug of a Raft leader's second term, and the result names that limit", async () => {
   // An open fact would add a second search, which finds one of these bugs by chance.
   const options = { effort: 1, atomicWrites: true }
   for (const bug of Object.keys(missedRafts.bugs)) {
     expect(await missedRafts.check(bug, options)).toMatchObject({
       verdict: "passed",
-      report: expect.stringContaining("second term"),
+      limits: expect.arrayContaining([expect.stringContaining("second term")]),
     })
   }
 })
