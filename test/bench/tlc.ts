@@ -2,7 +2,8 @@
  * Runs TLC with one worker on a public specification. `TLC_CLASSPATH` names `tla2tools.jar`, and `TLA_SOURCES` a folder
  * with clones of `tlaplus/Examples`, `Vanlightly/raft-tlaplus`, `Vanlightly/vsr-tlaplus`, `quickwit-oss/quickwit` and
  * `elastic/elasticsearch-formal-models`, and of `tlaplus/tlapm`, whose library the modules with proofs import. The class
- * path also needs the CommunityModules.
+ * path also needs the CommunityModules. TLC of December 2026 parses `ZenWithTerms` only with parentheses around the
+ * `SUBSET` in `ValidConfigs`.
  *
  * @module
  */
