@@ -92,22 +92,29 @@ const QUICK_ONLY = "test/model-check/suites.test.ts"
 const isIsolated = (name: string): boolean => isLongRun && isSlow(name)
 const sharingFiles = slowFiles.filter((name) => !isIsolated(name))
 
+/** A worker runs many tests that allocate quickly, so a larger heap saves many collections. */
+const HEAP = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--initial-old-space-size=600",
+  "--no-parallel-scavenge",
+]
+
 /**
- * A worker of the quick tier runs thousands of short tests, and loads each module once. So a larger heap saves many
- * collections, little code runs long enough to repay its optimisation, and the compile cache costs more than it saves.
+ * A worker of the quick tier runs thousands of short tests, and loads each module once. So little code runs long enough
+ * to repay its optimisation, and the compile cache costs more than it saves.
  */
 const QUICK = {
   env: { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "", NODE_DISABLE_COMPILE_CACHE: "1" },
   execArgv: [
-    "--min-semi-space-size=64",
-    "--max-semi-space-size=64",
-    "--initial-old-space-size=600",
-    "--no-parallel-scavenge",
+    ...HEAP,
     "--no-flush-bytecode",
     "--invocation-count-for-maglev=2000",
     "--invocation-count-for-turbofan=30000",
   ],
 }
+
+const SLOW = { execArgv: HEAP }
 
 const project = (name: string, include: Array<string>, options = {}): TestProjectInlineConfiguration => ({
   extends: true,
@@ -118,10 +125,10 @@ export default defineConfig({
   test: {
     projects: [
       project("quick", files.filter((name) => !isSlow(name)), QUICK),
-      project("slow", sharingFiles.filter((name) => !loadsTools(name))),
-      project("slow-tools", sharingFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
-      project("slow-isolated", slowFiles.filter(isIsolated), { isolate: true }),
-      project("slow-mocked", all.filter(mocks), MOCKING),
+      project("slow", sharingFiles.filter((name) => !loadsTools(name)), SLOW),
+      project("slow-tools", sharingFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY), SLOW),
+      project("slow-isolated", slowFiles.filter(isIsolated), { ...SLOW, isolate: true }),
+      project("slow-mocked", all.filter(mocks), { ...MOCKING, ...SLOW }),
       project("browser", all.filter(needsBrowser)),
       // Vitest resolves one of their tools to its TypeScript sources, which Node does not run.
       project("package", PACKAGE, { experimental: { viteModuleRunner: true } }),
