@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { counted } from "../report/text/count.ts"
-import { type Findings, warningLines } from "./findings.ts"
+import { counted } from "../../report/text/count.ts"
+import { type Findings, warningLines } from "../result/findings.ts"
+import { parseToken } from "../search/replay-token.ts"
 import { failureOf, withQuestion } from "./open-facts.ts"
 import type { Main, Pass } from "./pass.ts"
-import { parseToken } from "./search/replay-token.ts"
 import { near } from "./stale-tokens.ts"
 
 const CONDITION = "the processes share no variables. If so, add { isolated: true }, and otherwise { isolated: false }"

@@ -5,10 +5,10 @@
  *
  * @module
  */
-import type { Findings } from "./findings.ts"
+import type { Findings } from "../result/findings.ts"
+import { Failures } from "../scheduling/failures.ts"
+import { parseToken } from "../search/replay-token.ts"
 import { type Main, type Pass, type Searched, withUnfinished } from "./pass.ts"
-import { Failures } from "./scheduling/failures.ts"
-import { parseToken } from "./search/replay-token.ts"
 import { near } from "./stale-tokens.ts"
 
 /** What a pass with a strict value asks if it fails. */

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { shown } from "./base/payload.ts"
-import { isError } from "./base/reflection.ts"
-import type { SimulationWarning } from "./base/simulation-warning.ts"
-import type { Session } from "./execution/execution.ts"
-import { type Findings, warningLines } from "./findings.ts"
-import type { PassName } from "./scheduling/facts.ts"
-import type { Settings } from "./scheduling/options.ts"
-import type { Progress, SearchEnd } from "./search/progress.ts"
+import { shown } from "../base/payload.ts"
+import { isError } from "../base/reflection.ts"
+import type { SimulationWarning } from "../base/simulation-warning.ts"
+import type { Session } from "../execution/execution.ts"
+import { type Findings, warningLines } from "../result/findings.ts"
+import type { PassName } from "../scheduling/facts.ts"
+import type { Settings } from "../scheduling/options.ts"
+import type { Progress, SearchEnd } from "../search/progress.ts"
 
 /** Runs some schedules before a search. It returns nothing if that search is to follow. */
 export type Prelude = (progress: Progress) => Promise<SearchEnd | undefined>

@@ -10,14 +10,14 @@
  *
  * @module
  */
-import { SLOW_CALL } from "./execution/near-timers.ts"
-import type { Findings } from "./findings.ts"
+import { SLOW_CALL } from "../execution/near-timers.ts"
+import type { Findings } from "../result/findings.ts"
+import { isObstacle, type OpenOption } from "../scheduling/facts.ts"
+import { searchSlowCalls } from "../search/slow-calls.ts"
+import { searchSlowCommits } from "../search/slow-commits.ts"
 import { asViolationOrAdvice } from "./isolation.ts"
 import { asQuestion, mayAsk, type Question } from "./open-facts.ts"
 import type { Main, Pass } from "./pass.ts"
-import { isObstacle, type OpenOption } from "./scheduling/facts.ts"
-import { searchSlowCalls } from "./search/slow-calls.ts"
-import { searchSlowCommits } from "./search/slow-commits.ts"
 import { asViolation, whySkipped, withSkipped } from "./split-writes.ts"
 
 /** The part of `maxSeconds` that a short pass has at least, even if the main one has used them up. */

@@ -8,18 +8,18 @@
  *
  * @module
  */
-import { SimulationError } from "./base/simulation-error.ts"
-import { currentExecution, type Execution, type Session } from "./execution/execution.ts"
-import { TimeIsUnstated } from "./execution/unstated-time.ts"
-import type { Findings } from "./findings.ts"
+import { SimulationError } from "../base/simulation-error.ts"
+import { currentExecution, type Execution, type Session } from "../execution/execution.ts"
+import { TimeIsUnstated } from "../execution/unstated-time.ts"
+import type { Findings } from "../result/findings.ts"
+import type { Facts } from "../scheduling/facts.ts"
+import { type FaultModel, FAULTS, hasGlobalFaults } from "../scheduling/options.ts"
+import { type Period, SHORT } from "../scheduling/periods.ts"
+import { EPOCH } from "../scheduling/timeline.ts"
+import type { Guess, Replay } from "../search/replay-token.ts"
+import { following, type Schedule } from "../search/schedule.ts"
+import { searchSample } from "../search/swarm.ts"
 import { type Prelude, withWarnings } from "./pass.ts"
-import type { Facts } from "./scheduling/facts.ts"
-import { type FaultModel, FAULTS, hasGlobalFaults } from "./scheduling/options.ts"
-import { type Period, SHORT } from "./scheduling/periods.ts"
-import { EPOCH } from "./scheduling/timeline.ts"
-import type { Guess, Replay } from "./search/replay-token.ts"
-import { following, type Schedule } from "./search/schedule.ts"
-import { searchSample } from "./search/swarm.ts"
 
 /** A replay, or a search if there is no token. */
 export interface Opening extends Pick<Session, "scenario" | "settings" | "sought"> {

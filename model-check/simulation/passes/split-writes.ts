@@ -11,14 +11,14 @@
  *
  * @module
  */
-import { counted } from "../report/text/count.ts"
-import type { SimulatedViolation } from "./base/ending.ts"
-import { SimulationError } from "./base/simulation-error.ts"
-import type { SimulationWarning } from "./base/simulation-warning.ts"
-import type { SplitWrites } from "./base/split-writes.ts"
-import type { Findings } from "./findings.ts"
+import { counted } from "../../report/text/count.ts"
+import type { SimulatedViolation } from "../base/ending.ts"
+import { SimulationError } from "../base/simulation-error.ts"
+import type { SimulationWarning } from "../base/simulation-warning.ts"
+import type { SplitWrites } from "../base/split-writes.ts"
+import type { Findings } from "../result/findings.ts"
+import { Failures } from "../scheduling/failures.ts"
 import { firstLineOf, type Main, type Pass, type Searched, withUnfinished, withWarnings } from "./pass.ts"
-import { Failures } from "./scheduling/failures.ts"
 
 const LEFTOVERS = "Now the first schedule fails too, so the scenario leaves data behind. Reset that data in the setup."
 

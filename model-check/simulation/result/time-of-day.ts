@@ -7,9 +7,9 @@
  *
  * @module
  */
-import type { Session } from "./execution/execution.ts"
-import { Warnings } from "./reporting/warnings.ts"
-import { execute, following, type Run, unreviewed } from "./search/schedule.ts"
+import type { Session } from "../execution/execution.ts"
+import { Warnings } from "../reporting/warnings.ts"
+import { execute, following, type Run, unreviewed } from "../search/schedule.ts"
 
 const HOUR = 3_600_000
 const DAY = 24 * HOUR

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Findings, findingsOfReplay } from "./findings.ts"
-import type { Fixture } from "./scheduling/fixture.ts"
-import type { Progress } from "./search/progress.ts"
-import { type Replay, tokenOf } from "./search/replay-token.ts"
-import { checksumOf, execute, type Executed, following, retried, type Run, violationIdOf } from "./search/schedule.ts"
-import { replaySample } from "./search/swarm.ts"
+import { type Findings, findingsOfReplay } from "../result/findings.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
+import type { Progress } from "../search/progress.ts"
+import { type Replay, tokenOf } from "../search/replay-token.ts"
+import { checksumOf, execute, type Executed, following, retried, type Run, violationIdOf } from "../search/schedule.ts"
+import { replaySample } from "../search/swarm.ts"
 import { Misfit } from "./stale-tokens.ts"
 
 const hasItsViolation = ({ violation }: Replay, { ending }: Run): boolean =>

@@ -4,10 +4,10 @@
  * @module
  */
 import { Struct } from "effect"
-import type { SimulationWarning } from "./base/simulation-warning.ts"
-import { splitsWrites } from "./scheduling/facts.ts"
-import { FAULTS } from "./scheduling/options.ts"
-import type { Progress } from "./search/progress.ts"
+import type { SimulationWarning } from "../base/simulation-warning.ts"
+import { splitsWrites } from "../scheduling/facts.ts"
+import { FAULTS } from "../scheduling/options.ts"
+import type { Progress } from "../search/progress.ts"
 
 /**
  * Whether a limit may have ended the search before it has tried a fault. An exhaustive search without a bound has seen
