@@ -4,10 +4,11 @@
  * @module
  */
 import { firstDuplicate, invalid, withKnownKeys } from "../../src/model/validation/definition.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { show } from "../../src/model/values/show.ts"
 import type { Server } from "./server.ts"
 import { socketsOf } from "./sockets.ts"
-import { validateFunctions, validateInteger, validatePlatform } from "./validation.ts"
+import { validateFunctions, validatePlatform } from "./validation.ts"
 
 /**
  * A node of a cluster. All its ports are on 127.0.0.1. As a {@link Server}, its `port` is the first that it listens on.
@@ -77,8 +78,8 @@ export const validateCluster = (options: RealClusterOptions<string>): void => {
     CLUSTER_OPTIONS,
   )
   validateFunctions({ command }, { files, isLeader, setup })
-  validateInteger("the number of nodes", nodes, 1)
-  validateInteger("the timeout", timeout, 1)
+  wholeNumber("the number of nodes", nodes, 1)
+  wholeNumber("the timeout", timeout, 1)
   if (!areNames(ports) || firstDuplicate(ports) !== undefined) {
     throw invalid(`ports is ${show(ports)}; expected distinct names, such as ["client", "peer"]`)
   }

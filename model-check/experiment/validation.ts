@@ -6,12 +6,6 @@
 import { invalid } from "../../src/model/validation/definition.ts"
 import { show } from "../../src/model/values/show.ts"
 
-/** Rejects anything but an integer of at least `min`. */
-export const validateInteger = (what: string, number: number, min: number): void => {
-  if (Number.isSafeInteger(number) && number >= min) return
-  throw invalid(`${what} is ${show(number)}; expected an integer of at least ${min}`)
-}
-
 /** Rejects an option that should be a function. */
 export const validateFunctions = (required: object, optional: object = {}): void => {
   const given = Object.entries(optional).filter(([, value]) => value !== undefined)

@@ -5,6 +5,7 @@
  */
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import { withKnownKeys } from "../../src/model/validation/definition.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { show } from "../../src/model/values/show.ts"
 
 /**
@@ -35,17 +36,11 @@ export const withDefaults = (options: ProveOptions): Required<ProveOptions> => {
     "effort",
     "maxStates",
   ])
-  const expect = (name: string, value: unknown, isValid: boolean, expected: string): void => {
-    if (!isValid) throw new InvalidDefinition({ reason: `${name} must be ${expected}, but is ${show(value)}` })
-  }
-  expect("the seed", seed, Number.isInteger(seed) && seed >= 0 && seed <= 1e9, "an integer from 0 to 1000000000")
+  wholeNumber("the seed", seed, 0, { maximum: 1e9 })
+  wholeNumber("maxStates", maxStates, 1)
   // Z3 takes a limit of 32 bits, and reads 0 as no limit.
-  expect(
-    "the effort",
-    effort,
-    typeof effort === "number" && effort >= 0.001 && effort <= 100,
-    "a number from 0.001 to 100",
-  )
-  expect("maxStates", maxStates, Number.isInteger(maxStates) && maxStates >= 1, "a positive integer")
+  if (!(typeof effort === "number" && effort >= 0.001 && effort <= 100)) {
+    throw new InvalidDefinition({ reason: `the effort must be a number from 0.001 to 100, but is ${show(effort)}` })
+  }
   return { effort, maxStates, seed }
 }

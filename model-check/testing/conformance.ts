@@ -17,6 +17,7 @@ import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { invalid, withKnownKeys } from "../../src/model/validation/definition.ts"
 import { rejectSystem } from "../../src/model/validation/model-argument.ts"
+import { positiveNumber } from "../../src/model/validation/positive-number.ts"
 import { warn } from "../../src/model/validation/warning.ts"
 import { shrinkTrials } from "../../src/model/values/shrink.ts"
 import type { Plain, Variables } from "../../src/model/variables/variable.ts"
@@ -191,8 +192,7 @@ const validate = ({ actions, name }: AnyModel, options: AnyOptions): void => {
     throw invalid(`the system has no function for the action ${missing} of ${name}`)
   }
   const { milliseconds = 1 } = options
-  if (milliseconds > 0) return
-  throw invalid(`milliseconds is ${showValue(milliseconds)}; expected a positive number`)
+  positiveNumber("milliseconds", milliseconds)
 }
 
 /** Runs engine code, and converts errors in the model or the options into test failures. */

@@ -33,8 +33,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import type { Balancer } from "./balancer.ts"
 import { balancer } from "./built-in.ts"
 import { Connections, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
@@ -101,14 +101,8 @@ export const consistentHashing = (
   } = {},
 ): Balancer<State, null> => {
   const { percent, points = 100 } = knownOptions("consistentHashing", options, ["percent", "points"])
-  if (!Number.isSafeInteger(points) || points < 1) {
-    throw new InvalidDefinition({
-      reason: `${points} points on the circle for each backend; give a whole number from 1`,
-    })
-  }
-  if (percent !== undefined && (!Number.isSafeInteger(percent) || percent < 100)) {
-    throw new InvalidDefinition({ reason: `a bound of ${percent} % of the average; give a whole number from 100` })
-  }
+  wholeNumber("points", points, 1)
+  if (percent !== undefined) wholeNumber("percent", percent, 100)
   // Points at the same position are ordered by name, regardless of the order of joining.
   const ringOf = (members: ReadonlyArray<string>): State["circle"] =>
     members.toSorted().flatMap((backend) =>

@@ -24,8 +24,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 
 /**
  * A backend's health state, and the number of consecutive results that contradict it.
@@ -54,11 +54,7 @@ export type HealthCheck = (health: Health, succeeded: boolean) => Health
  * @throws InvalidDefinition when a threshold is not a positive integer.
  */
 export const validThresholds = <T extends { readonly [name: string]: number }>(thresholds: T): T => {
-  for (const [name, threshold] of Object.entries(thresholds)) {
-    if (!Number.isSafeInteger(threshold) || threshold < 1) {
-      throw new InvalidDefinition({ reason: `the threshold ${name} is ${threshold}; give a whole number from 1` })
-    }
-  }
+  for (const [name, threshold] of Object.entries(thresholds)) wholeNumber(`the threshold ${name}`, threshold, 1)
   return thresholds
 }
 

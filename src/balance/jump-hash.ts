@@ -31,6 +31,7 @@
  *
  * @module
  */
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { InvalidBackends, type Membership } from "./balancer.ts"
 import { balancer } from "./built-in.ts"
 import { hashOf } from "./hash.ts"
@@ -56,9 +57,7 @@ const MULTIPLIER = 2862933555777941757n
  * ```
  */
 export const jumpHash = (key: bigint, buckets: number): number => {
-  if (!Number.isSafeInteger(buckets) || buckets < 1) {
-    throw new InvalidBackends({ reason: `there are ${buckets} buckets; give a whole number from 1` })
-  }
+  wholeNumber("buckets", buckets, 1, { error: (reason) => new InvalidBackends({ reason }) })
   let random = key
   let bucket: number
   let next = 0

@@ -38,6 +38,7 @@
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { type Balancer, InvalidBackends } from "./balancer.ts"
 import { balancer } from "./built-in.ts"
 import { hashOf } from "./hash.ts"
@@ -111,11 +112,8 @@ export const filledMaglevTable = (
         `a table of ${size} slots cannot serve ${preferences.length} backends; give at least one backend, and a slot for each`,
     })
   }
-  const invalid = preferences.find(({ weight = 1 }) => !Number.isSafeInteger(weight) || weight < 1)
-  if (invalid !== undefined) {
-    throw new InvalidBackends({
-      reason: `the weight of ${invalid.name} is ${invalid.weight}; give a whole number from 1`,
-    })
+  for (const { name, weight = 1 } of preferences) {
+    wholeNumber(`the weight of ${name}`, weight, 1, { error: (reason) => new InvalidBackends({ reason }) })
   }
   const maxWeight = Math.max(...preferences.map(({ weight = 1 }) => weight))
   const turns = preferences.map(({ name, offset, skip, weight = 1 }) => ({

@@ -29,8 +29,8 @@
  * @module
  */
 import { Record, Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 
 /**
  * The consecutive failures of each member, and the names of the ejected members.
@@ -94,12 +94,8 @@ export const outlierEjection = (
   readonly leave: (state: Ejections, backend: string) => Ejections
 } => {
   const { failures: threshold, percent } = knownOptions("outlierEjection", options, ["failures", "percent"])
-  if (!Number.isSafeInteger(threshold) || threshold < 1) {
-    throw new InvalidDefinition({ reason: `ejection after ${threshold} failures; give a whole number from 1` })
-  }
-  if (!Number.isSafeInteger(percent) || percent < 0 || percent > 100) {
-    throw new InvalidDefinition({ reason: `${percent} % may be ejected; give a whole number from 0 to 100` })
-  }
+  wholeNumber("failures", threshold, 1)
+  wholeNumber("percent", percent, 0, { maximum: 100 })
   const mostEjected = (members: number): number =>
     Math.max(Math.min(1, members - 1), Math.floor((members * percent) / 100))
   return {

@@ -19,7 +19,7 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../model/errors.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import type { Backend } from "./balancer.ts"
 
 const countServing = (backends: ReadonlyArray<Backend>): number => backends.filter(({ weight }) => weight > 0).length
@@ -44,9 +44,7 @@ const countServing = (backends: ReadonlyArray<Backend>): number => backends.filt
 export const panicBelow = (
   percent: number,
 ): (members: ReadonlyArray<Backend>, healthy: ReadonlyArray<string>) => ReadonlyArray<Backend> => {
-  if (!Number.isSafeInteger(percent) || percent < 0 || percent > 100) {
-    throw new InvalidDefinition({ reason: `a panic below ${percent} %; give a whole number from 0 to 100` })
-  }
+  wholeNumber("the percentage of a panic", percent, 0, { maximum: 100 })
   return (members, healthy) => {
     const healthyMembers = members.filter(({ name }) => healthy.includes(name))
     return countServing(healthyMembers) * 100 < percent * countServing(members) ? members : healthyMembers

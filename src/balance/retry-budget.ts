@@ -22,8 +22,8 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 
 /**
  * Creates a function that decides whether a request may be retried.
@@ -51,11 +51,7 @@ export const retryBudget = (
   },
 ): (active: { readonly requests: number; readonly retries: number }) => boolean => {
   knownOptions("retryBudget", budget, ["percent", "minimum"])
-  for (const [name, number] of Object.entries(budget)) {
-    if (!Number.isSafeInteger(number) || number < 0) {
-      throw new InvalidDefinition({ reason: `the ${name} of a retry budget is ${number}; give a whole number from 0` })
-    }
-  }
+  for (const [name, number] of Object.entries(budget)) wholeNumber(`the ${name} of a retry budget`, number)
   return ({ requests, retries }) =>
     retries + 1 <= Math.max(budget.minimum, Math.floor((requests * budget.percent) / 100))
 }

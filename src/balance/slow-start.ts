@@ -16,8 +16,8 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import type { Backend } from "./balancer.ts"
 
 /**
@@ -44,10 +44,7 @@ export const slowStart = (
   },
 ): (backend: Backend, age: number) => Backend => {
   const { minimum, window } = knownOptions("slowStart", options, ["window", "minimum"])
-  if (!Number.isSafeInteger(window) || !Number.isSafeInteger(minimum) || minimum < 1 || minimum > window) {
-    throw new InvalidDefinition({
-      reason: `a slow start from ${minimum} to ${window} steps; give whole numbers, the first from 1 to the second`,
-    })
-  }
+  wholeNumber("the window of a slow start", window, 1)
+  wholeNumber("the minimum of a slow start", minimum, 1, { maximum: window })
   return ({ name, weight }, age) => ({ name, weight: weight * Math.max(minimum, Math.min(age, window)) })
 }

@@ -48,7 +48,6 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
@@ -269,12 +268,8 @@ export const databaseLock = <N extends Network>(definition: {
     "network",
     "faults",
   ])
-  if (!Number.isSafeInteger(clients) || clients < 1) {
-    throw new InvalidDefinition({ reason: `clients is ${clients}; a database lock needs at least one` })
-  }
-  if (!Number.isSafeInteger(entries) || entries < 1) {
-    throw new InvalidDefinition({ reason: `entries is ${entries}; each client must be able to lock once` })
-  }
+  wholeNumber("clients", clients, 1)
+  wholeNumber("entries", entries, 1)
   return system({
     options: definition,
     name: "database lock",

@@ -11,10 +11,10 @@
  */
 import { Data } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { range } from "../model/variables/domain.ts"
 import { maxGlobalTicks, maxLocalTicks } from "../system/environment/clock-rate.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
-import { wholeTicks } from "../system/process/ticks.ts"
 
 /**
  * The duration of a lease at the server, and the term for which a client relies on it.
@@ -105,8 +105,8 @@ export const minLease = (term: number, clock: Clock): number => {
  */
 export const validateLease = (lease: Lease, clock: Clock): Lease => {
   knownOptions("a lease", lease, ["term", "lease", "mayOverlap"])
-  wholeTicks("the term of a lease", lease.term, 1)
-  wholeTicks("a lease", lease.lease, 1)
+  wholeNumber("the term of a lease", lease.term, 1)
+  wholeNumber("a lease", lease.lease, 1)
   const least = minLease(lease.term, clock)
   if (lease.lease < least && lease.mayOverlap !== true) throw new LeaseTooShort({ ...lease, least })
   return lease

@@ -331,8 +331,7 @@ export const maekawa = <N extends Network>(definition: {
     const other = requestSets.find((other) => !other.some((name) => set.includes(name)))
     if (other !== undefined) throw new RequestSetsDoNotIntersect({ one: set, other })
   }
-  const wrong = entries.find((count) => !Number.isSafeInteger(count) || count < 0)
-  if (wrong !== undefined) throw invalid(`entries has ${wrong}; say how often a node enters, or 0`)
+  for (const count of entries) wholeNumber("an element of entries", count)
   if (!entries.slice(0, all.length).some((count) => count > 0)) throw invalid("no node may enter; give entries to some")
   const node = (index: number) =>
     withSafetyParameters(

@@ -46,7 +46,6 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
@@ -326,11 +325,7 @@ export const pooledLock = <N extends Network>(definition: {
     "reuse",
     "network",
   ])
-  for (const [name, count] of Object.entries({ clients, sessions, entries })) {
-    if (!Number.isSafeInteger(count) || count < 1) {
-      throw new InvalidDefinition({ reason: `${name} is ${count}; a lock through a pool needs at least 1` })
-    }
-  }
+  for (const [name, count] of Object.entries({ clients, sessions, entries })) wholeNumber(name, count, 1)
   return system({
     options: definition,
     name: "lock through a pool",

@@ -51,7 +51,6 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
@@ -403,12 +402,8 @@ export const queueLock = <N extends Network>(
       definition,
       ["clients", "entries", "identifies", "closesOldSession", "network", "faults", "detector"],
     )
-  if (!Number.isSafeInteger(clients) || clients < 1) {
-    throw new InvalidDefinition({ reason: `clients is ${clients}; a queue lock needs at least one` })
-  }
-  if (!Number.isSafeInteger(entries) || entries < 1) {
-    throw new InvalidDefinition({ reason: `entries is ${entries}; each client must be able to ask for the lock once` })
-  }
+  wholeNumber("clients", clients, 1)
+  wholeNumber("entries", entries, 1)
   const all = names("c", clients)
   return system({
     options: definition,

@@ -31,6 +31,7 @@
  */
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
 import { unordered } from "../system/environment/network.ts"
@@ -101,12 +102,9 @@ export const readerWriterLock = (definition: {
     ["readers", "writers", "lease", "requests", "delay", "clock", "faults"],
     { lease: LEASE_KEYS },
   )
-  const counts = [["readers", readers, 0], ["writers", writers, 0], ["requests", requests, 1]] as const
-  for (const [name, count, minimum] of counts) {
-    if (!Number.isSafeInteger(count) || count < minimum) {
-      throw new InvalidDefinition({ reason: `${name} is ${count}; a reader–writer lock needs at least ${minimum}` })
-    }
-  }
+  wholeNumber("readers", readers)
+  wholeNumber("writers", writers)
+  wholeNumber("requests", requests, 1)
   if (readers + writers === 0) {
     throw new InvalidDefinition({ reason: "a reader–writer lock without readers and writers has no client" })
   }

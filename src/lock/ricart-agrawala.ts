@@ -41,7 +41,6 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
@@ -187,12 +186,8 @@ export const ricartAgrawala = <N extends Network>(definition: {
     "network",
     "faults",
   ])
-  if (!Number.isSafeInteger(nodes) || nodes < 2) {
-    throw new InvalidDefinition({ reason: `nodes is ${nodes}; there must be two that exclude each other` })
-  }
-  if (!Number.isSafeInteger(entries) || entries < 1) {
-    throw new InvalidDefinition({ reason: `entries is ${entries}; each node must be able to enter once` })
-  }
+  wholeNumber("nodes", nodes, 2)
+  wholeNumber("entries", entries, 1)
   const all = names("p", nodes)
   return system({
     options: definition,

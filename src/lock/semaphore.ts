@@ -38,8 +38,8 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
@@ -101,11 +101,7 @@ export const semaphore = (definition: {
     ["permits", "clients", "lease", "requests", "delay", "clock", "faults"],
     { lease: LEASE_KEYS },
   )
-  for (const [name, count] of Object.entries({ permits, clients, requests })) {
-    if (!Number.isSafeInteger(count) || count < 1) {
-      throw new InvalidDefinition({ reason: `${name} is ${count}; a semaphore needs at least 1` })
-    }
-  }
+  for (const [name, count] of Object.entries({ permits, clients, requests })) wholeNumber(name, count, 1)
   const { lease: granted, term } = validateGrantedLease(lease, clock, delay)
   const all = names("c", clients)
   return system({

@@ -9,6 +9,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
@@ -19,7 +20,6 @@ import { withLeases } from "../system/process/leases.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../system/process/subjects.ts"
-import { wholeTicks } from "../system/process/ticks.ts"
 import { system } from "../system/system.ts"
 import { FencedLeaseMessage } from "./fenced-lease/message.ts"
 import { fencedLeaseServer } from "./fenced-lease/server.ts"
@@ -28,7 +28,7 @@ import { LockPhase } from "./phase.ts"
 
 /** A client that holds the lock until its application releases it, or until its term ends. */
 const tokenLockClient = (server: string, term: number, requests: Budget) => {
-  wholeTicks("the term of a lease", term, 1)
+  wholeNumber("the term of a lease", term, 1)
   const maxRequests = atMost("requests", requests)
   const client = machine({
     durable: {

@@ -31,6 +31,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
@@ -38,7 +39,6 @@ import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine } from "../system/process/shipped-machine.ts"
-import { wholeTicks } from "../system/process/ticks.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
@@ -94,7 +94,7 @@ export interface TutorialLockRules {
  */
 export const tutorialLockServer = (options: TutorialLockRules, lease: number) => {
   const { del, set } = knownOptions("tutorialLockServer", options, ["set", "del", "answer"])
-  wholeTicks("the lease of a lock", lease, 1)
+  wholeNumber("the lease of a lock", lease, 1)
   const { cancelTimer, next, process, send, setTimer } = machine({
     volatile: {
       /** The client that set the key. */
@@ -153,7 +153,7 @@ export const tutorialLockClient = (
   work: number,
   answer: NonNullable<TutorialLockRules["answer"]> = "heeded",
 ) => {
-  wholeTicks("the work of a client", work, 0)
+  wholeNumber("the work of a client", work, 0)
   const { input, next, process, send, setTimer } = machine({
     volatile: {
       /** Its own view of the lock, which may be out of date. */

@@ -19,9 +19,8 @@
 import { Schema } from "effect"
 import { tryApply } from "../history/failed-operation.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
-import { InvalidDefinition } from "../model/errors.ts"
+import { wholeNumber } from "../model/validation/whole-number.ts"
 import { maximum } from "../model/values/extremes.ts"
-import { show } from "../model/values/show.ts"
 
 /**
  * The replicated state: the object, and the sequence number and result of each client's latest request.
@@ -100,11 +99,7 @@ export const PROBE = 0
  */
 export const noSessions = ({ initial }: SequentialObject<any, any, any>, maxSessions?: number): Sessions => {
   if (maxSessions === undefined) return { object: initial, answers: {} }
-  if (!Number.isSafeInteger(maxSessions) || maxSessions < 1) {
-    throw new InvalidDefinition({
-      reason: `maxSessions is ${show(maxSessions)}; give a positive integer, or omit it to keep all sessions`,
-    })
-  }
+  wholeNumber("maxSessions", maxSessions, 1, { advice: ", or omit it to keep all sessions" })
   return { object: initial, answers: {}, expiry: { maxSessions, clients: [], upTo: 0 } }
 }
 

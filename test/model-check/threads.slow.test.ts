@@ -47,7 +47,7 @@ it.each([
     reason: "the threads option is 3, but worker threads must load the model from a module; " +
       `pass { count: 3, module: new URL("./model.ts", import.meta.url) }`,
   },
-  { threads: { count: 0, module }, reason: "threads.count must be an integer from 1 to 32, but is 0" },
+  { threads: { count: 0, module }, reason: "threads.count is 0; expected an integer from 1 to 32" },
   {
     threads: { count: 2 } as ThreadOptions,
     reason:

@@ -76,5 +76,5 @@ it("a limit may be infinite", () => {
 })
 
 it("a clock jumps by whole ticks", () => {
-  expect(() => clock({ horizon: 2, jumps: { total: 1, by: [-1, 0.5] } })).toThrow("a clock jumps by 0.5")
+  expect(() => clock({ horizon: 2, jumps: { total: 1, by: [-1, 0.5] } })).toThrow("the jump of a clock is 0.5")
 })

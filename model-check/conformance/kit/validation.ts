@@ -3,9 +3,11 @@
  *
  * @module
  */
-import { Effect } from "effect"
+import { Effect, Struct } from "effect"
+import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { wholeNumber } from "../../../src/model/validation/whole-number.ts"
 import { shown } from "../../simulation/base/payload.ts"
-import { checkKeys, invalid } from "../../simulation/base/simulation-error.ts"
+import { invalid } from "../../simulation/base/simulation-error.ts"
 
 const TYPES = {
   function: ["a function", (value) => typeof value === "function"],
@@ -25,7 +27,7 @@ export const checkShape = <Given extends object>(
   given: Given,
   shape: { readonly [Key in keyof Given]-?: Type | `${Type}?` },
 ): void => {
-  checkKeys(what, given, Object.keys(shape))
+  withKnownKeys(what, given, Struct.keys(shape), { error: invalid })
   for (const [key, type] of Object.entries<string>(shape)) {
     const value: unknown = Reflect.get(given, key)
     const [expected, accepts] = TYPES[type.replace("?", "") as Type]
@@ -41,7 +43,7 @@ export const checkOneOf = (what: string, given: unknown, known: ReadonlyArray<un
 
 /** Rejects a number in a subject that is too small. */
 export const checkAtLeast = (kit: string, key: string, given: number, min: number, reason = ""): void => {
-  if (given < min) throw invalid(`${key} in the subject of ${kit} is ${given}; it must be at least ${min}${reason}`)
+  wholeNumber(`${key} in the subject of ${kit}`, given, min, { advice: reason, error: invalid })
 }
 
 /** Checks the function that a factory has returned. */

@@ -3,8 +3,10 @@
  *
  * @module
  */
+import { Struct } from "effect"
 import { inspect } from "node:util"
-import { checkKeys, invalid } from "../base/simulation-error.ts"
+import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid } from "../base/simulation-error.ts"
 
 /** A number, or a list from which each execution draws one. */
 type Drawn = number | ReadonlyArray<number>
@@ -100,7 +102,7 @@ export const faultProfiles: Readonly<
 
 /** @throws {@link SimulationError} for an unknown key or a value out of range. */
 export const checkProfile = (profile: FaultProfile): FaultProfile => {
-  checkKeys("a fault profile", profile, Object.keys(NO_FAULTS))
+  withKnownKeys("a fault profile", profile, Struct.keys(NO_FAULTS), { error: invalid })
   for (const [key, drawn] of Object.entries(profile)) {
     const [isValid, expected] = key === "maxDelay"
       ? [(value: number) => Number.isSafeInteger(value) && value > 0, "a positive integer"]

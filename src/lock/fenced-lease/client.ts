@@ -5,12 +5,12 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { withLeases } from "../../system/process/leases.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { minLease } from "../lease.ts"
 import { LockPhase } from "../phase.ts"
 import { FencedLeaseMessage } from "./message.ts"
@@ -49,7 +49,7 @@ export const fencedLeaseClient = (
   requests: Budget = "unbounded",
 ) => {
   const { resource, server } = knownOptions("fencedLeaseClient", names, ["server", "resource"])
-  wholeTicks("the term of a lease", term, 1)
+  wholeNumber("the term of a lease", term, 1)
   const maxRequests = atMost("requests", requests)
   const client = machine({
     durable: {

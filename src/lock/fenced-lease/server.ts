@@ -4,10 +4,10 @@
  * @module
  */
 import { Schema } from "effect"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { withLeases } from "../../system/process/leases.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { FencedLeaseMessage } from "./message.ts"
 
 /**
@@ -29,7 +29,7 @@ import { FencedLeaseMessage } from "./message.ts"
  * ```
  */
 export const fencedLeaseServer = (lease: number) => {
-  wholeTicks("a lease", lease, 1)
+  wholeNumber("a lease", lease, 1)
   const { cancelTimer, next, process, send, setTimer } = machine({
     durable: {
       /** The client that holds the lease. */

@@ -5,12 +5,36 @@
  */
 import { InvalidDefinition } from "../../model/errors.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { names } from "../../model/variables/domain.ts"
 import { named } from "../../system/blueprint.ts"
 import type { Network } from "../../system/environment/network.ts"
 import type { Faults } from "../../system/faults/fault.ts"
 import { system } from "../../system/system.ts"
-import { optimisticClient, type OptimisticComparison, optimisticStore } from "../optimistic-lock.ts"
+import { optimisticClient as clientRules, type OptimisticComparison, optimisticStore } from "../optimistic-lock.ts"
+
+/**
+ * A client that adds a number to the record once, starting immediately.
+ *
+ * @param update - the number to add.
+ * @param maxAttempts - the maximum number of writes before it gives up.
+ *
+ * @category Database locks
+ * @example
+ * ```ts
+ * import { react } from "touchstone"
+ * import { optimisticClient } from "touchstone/lock"
+ *
+ * const client = optimisticClient("store", 1, 2)
+ * const refused = { _tag: "Message", message: { _tag: "Refused", attempt: 0, value: 7, version: 3 } } as const
+ * const writing = { ...client.start.state, phase: "writing" } as const
+ * const reaction = react("c1", client, writing, refused, { now: 0, from: "store" })
+ * // It recomputes from the current record, and retries.
+ * reaction._tag === "Next" && [reaction.state, reaction.commands.length] // => [{ phase: "writing", refusals: 1 }, 1]
+ * ```
+ */
+export const optimisticClient = (store: string, update: number, maxAttempts: number) =>
+  clientRules(store, wholeNumber("an update", update, -Infinity), wholeNumber("maxAttempts", maxAttempts, 1))
 
 /** The processes of `optimisticLock`. Its proof uses the same function, with an unknown number of names. */
 export const optimisticLockProcesses = <N extends string>(
@@ -64,13 +88,7 @@ export const optimisticLock = (
       reason: "an optimistic lock without updates has no client; give one update for each",
     })
   }
-  const wrong = updates.find((update) => !Number.isSafeInteger(update) || update === 0)
-  if (wrong !== undefined) {
-    throw new InvalidDefinition({ reason: `an update is ${wrong}; give a whole number that changes something` })
-  }
-  if (!Number.isSafeInteger(maxAttempts) || maxAttempts < 1) {
-    throw new InvalidDefinition({ reason: `maxAttempts is ${maxAttempts}; a client needs at least one attempt` })
-  }
+  if (updates.includes(0)) throw new InvalidDefinition({ reason: "an update is 0; give one that changes something" })
   return system({
     options: definition,
     name: "optimistic lock",

@@ -5,6 +5,7 @@
  * @module
  */
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { names } from "../../model/variables/domain.ts"
 import { named } from "../../system/blueprint.ts"
 import type { Clock } from "../../system/environment/clock.ts"
@@ -14,7 +15,6 @@ import { type Faults, plan } from "../../system/faults/fault.ts"
 import { withLeases } from "../../system/process/leases.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { system } from "../../system/system.ts"
@@ -43,7 +43,7 @@ import { pessimisticLockClientRules, pessimisticLockServerRules } from "../pessi
  * ```
  */
 export const pessimisticLockServer = (lease: number) => {
-  wholeTicks("a lease", lease, 1)
+  wholeNumber("a lease", lease, 1)
   return withLeases(withSubjects(pessimisticLockServerRules(lease), byTag), { granted: lease })
 }
 
@@ -90,7 +90,7 @@ export const pessimisticLockClient = (
 ) => {
   knownOptions("pessimisticLockClient", limits, ["requests", "extensions", "retransmissions", "resendsExtend"])
   const settings = resolveSettings("pessimisticLockClient", limits)
-  wholeTicks("the term of a lease", term, 1)
+  wholeNumber("the term of a lease", term, 1)
   const requests = atMost("requests", limits.requests)
   const extensions = atMost("extensions", limits.extensions)
   const maxResent = settings.rules.resendsExtend

@@ -10,7 +10,6 @@ import { andThen, type AnyProcess, ignore } from "../../system/process/process.t
 import { anyOf, withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { minLease } from "../lease.ts"
@@ -57,11 +56,11 @@ export const redlockClient = (
   earlierRules: { readonly derivesTimeout?: boolean } = {},
 ) => {
   wholeNumber("quorum", quorum)
-  wholeTicks("the term of a lease", term, 1)
+  wholeNumber("the term of a lease", term, 1)
   const share = term / (2 * Math.max(1, nodes.length))
   const settings = resolveSettings("redlockClient", earlierRules)
   const wait = timeout ?? (settings.rules.derivesTimeout ? Math.floor(share) : 0)
-  wholeTicks("the timeout of a node", wait, 0)
+  wholeNumber("the timeout of a node", wait, 0)
   const maxRequests = atMost("requests", requests)
   const client = machine({
     durable: {

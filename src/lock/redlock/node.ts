@@ -4,12 +4,12 @@
  * @module
  */
 import { Schema } from "effect"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { recoveringWithin } from "../../system/process/data-loss.ts"
 import { withLeases } from "../../system/process/leases.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { RedlockMessage } from "./message.ts"
 
 /**
@@ -44,7 +44,7 @@ export type RedlockPersistence = "disk" | "delayedRestart" | "memory"
  * ```
  */
 export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
-  wholeTicks("a lease", lease, 1)
+  wholeNumber("a lease", lease, 1)
   const key = {
     /** The client that set the key. The key is durable only if `persistence` is `disk`. */
     owner: Schema.NullOr(Schema.String),

@@ -4,11 +4,11 @@
  * @module
  */
 import { Schema } from "effect"
+import { validateLimits, wholeNumber } from "../../model/validation/whole-number.ts"
 import { withLeases } from "../../system/process/leases.ts"
 import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { minLease } from "../lease.ts"
@@ -46,7 +46,8 @@ export const sharedLockClient = (
   /** @internal */
   earlierRules: { readonly repeatsRequest?: boolean } = {},
 ) => {
-  wholeTicks("the term of a lease", term, 1)
+  wholeNumber("the term of a lease", term, 1)
+  validateLimits({ requests })
   const settings = resolveSettings("sharedLockClient", earlierRules)
   const { cancelTimer, due, input, next, process, send, setTimer } = machine({
     durable: {

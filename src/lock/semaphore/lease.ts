@@ -4,9 +4,10 @@
  * @module
  */
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { maxLocalTicks } from "../../system/environment/clock-rate.ts"
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
-import { type Ticks, ticks, wholeTicks } from "../../system/process/ticks.ts"
+import { type Ticks, ticks } from "../../system/process/ticks.ts"
 import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
 
 /**
@@ -45,8 +46,8 @@ export const minLeaseGranted = (term: number, clock: Clock, delay: Ticks): numbe
  */
 export const validateGrantedLease = (lease: Lease, clock: Clock, delay: Ticks): Lease => {
   knownOptions("a lease", lease, ["term", "lease", "mayOverlap"])
-  wholeTicks("the term of a lease", lease.term, 1)
-  wholeTicks("a lease", lease.lease, 1)
+  wholeNumber("the term of a lease", lease.term, 1)
+  wholeNumber("a lease", lease.lease, 1)
   const least = minLeaseGranted(lease.term, clock, delay)
   if (lease.lease < least && lease.mayOverlap !== true) throw new LeaseTooShort({ ...lease, least })
   return lease

@@ -4,11 +4,11 @@
  * @module
  */
 import { Schema } from "effect"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { withLeases } from "../../system/process/leases.ts"
 import { andThen, type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { SharedLockMessage, SharedLockMode } from "./message.ts"
@@ -50,7 +50,7 @@ export const sharedLockServer = (
   /** @internal */
   earlierRules: { readonly limitsRenewals?: boolean } = {},
 ) => {
-  wholeTicks("the lease of a lock", lease, 1)
+  wholeNumber("the lease of a lock", lease, 1)
   const settings = resolveSettings("sharedLockServer", earlierRules)
   const server = machine({
     durable: {

@@ -15,6 +15,7 @@
 import type { AnyModel } from "../model.ts"
 import { rewrapping } from "../rewrapping.ts"
 import { firstDuplicate, invalid, withKnownKeys } from "../validation/definition.ts"
+import { wholeNumber } from "../validation/whole-number.ts"
 import { encode } from "../values/encoding.ts"
 import { show } from "../values/show.ts"
 import { type CounterAbstraction, type CounterOwners, KINDS, Scope } from "./counter-scope.ts"
@@ -139,9 +140,7 @@ export const view = <M extends AnyModel>(model: M, numbers: CounterAbstraction):
   }
   const duplicate = firstDuplicate(named)
   if (duplicate !== undefined) throw invalid(`the view lists ${duplicate} twice; list it once`)
-  if (!Number.isSafeInteger(multiplesOf) || multiplesOf < 1) {
-    throw invalid(`multiplesOf of the view is ${multiplesOf}; expected a positive integer`)
-  }
+  wholeNumber("multiplesOf of the view", multiplesOf, 1)
   if (numbers.per !== undefined) validateOwners(model, numbers, numbers.per)
   const other = Object.entries(model.properties).find(([, { about }]) => about === "behaviours" || about === "graph")
   if (other !== undefined) {

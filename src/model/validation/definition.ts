@@ -3,12 +3,16 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Predicate, Schema } from "effect"
 import { InvalidDefinition } from "../errors.ts"
 import { show } from "../values/show.ts"
+import { misspelling } from "./nearest.ts"
 
 /** Brands a model, across copies of the library. */
 export const ModelTypeId = Symbol.for("touchstone/Model")
+
+/** Creates an area's own error, for a validator that all areas share. */
+export type Rejection = (reason: string) => Error
 
 /** The error for a malformed definition. */
 export const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
@@ -38,23 +42,32 @@ export const distinctNames = (
   return names
 }
 
+interface KeyAdvice {
+  /** What to do about an unknown key, where the caller knows better than a similar name. */
+  readonly remedyFor?: (key: string) => string | undefined
+  readonly error?: Rejection
+}
+
 /**
- * Rejects unknown keys in a definition, since they would silently have no effect.
+ * Rejects unknown keys in a definition or in options, since they would silently have no effect.
  *
  * @param of - what is being defined, for the error message.
- * @throws {@link InvalidDefinition}
+ * @throws an {@link InvalidDefinition}, or the given `error`.
  */
 export const withKnownKeys = <A extends object>(
   of: string,
   definition: A,
   known: ReadonlyArray<keyof A & string>,
+  { error = invalid, remedyFor }: KeyAdvice = {},
 ): A => {
-  if (!isRecord(definition)) {
-    throw invalid(`${of} is ${show(definition)}; expected an object with ${known.join(", ")}`)
+  // `isRecord` would add all of Schema to a bundle that uses one small constructor.
+  if (!Predicate.isObject(definition as unknown)) {
+    throw error(`${of} is ${show(definition)}; expected an object with ${known.join(", ")}`)
   }
-  const unknown = Object.keys(definition).find((key) => !known.some((name) => name === key))
-  if (unknown === undefined) return definition
-  throw invalid(`unknown key ${unknown} in ${of}; expected one of: ${known.join(", ")}`)
+  const key = Object.keys(definition).find((key) => !known.some((name) => name === key))
+  if (key === undefined) return definition
+  const remedy = remedyFor?.(key) ?? misspelling(key, known) ?? `expected one of: ${known.join(", ")}`
+  throw error(`unknown key ${key} in ${of}; ${remedy}`)
 }
 
 /**

@@ -3,19 +3,37 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../errors.ts"
 import { show } from "../values/show.ts"
+import { invalid, type Rejection } from "./definition.ts"
+
+interface Expectation {
+  readonly maximum?: number
+  /** Continues the error message, as in `, or "unbounded"`. */
+  readonly advice?: string
+  readonly error?: Rejection
+}
 
 /**
- * Validates a size or a count, and returns it.
+ * Validates an integer, and returns it.
  *
  * @param of - what it counts, for the error message.
- * @throws {@link InvalidDefinition} unless it is an integer of at least `minimum`.
+ * @param minimum - `-Infinity` if there is none.
+ * @throws an InvalidDefinition, or the given `error`, unless it is a safe integer within the bounds.
  */
-export const wholeNumber = (of: string, value: number, minimum = 0): number => {
-  if (Number.isSafeInteger(value) && value >= minimum) return value
-  const expected = minimum === 0 ? "a non-negative integer" : `an integer of at least ${minimum}`
-  throw new InvalidDefinition({ reason: `${of} is ${show(value)}; expected ${expected}` })
+export const wholeNumber = (
+  of: string,
+  value: unknown,
+  minimum = 0,
+  { advice = "", error = invalid, maximum = Infinity }: Expectation = {},
+): number => {
+  if (typeof value === "number" && Number.isSafeInteger(value) && value >= minimum && value <= maximum) return value
+  throw error(`${of} is ${show(value)}; expected ${integersText(minimum, maximum)}${advice}`)
+}
+
+const integersText = (minimum: number, maximum: number): string => {
+  if (maximum < Infinity) return `an integer from ${minimum} to ${maximum}`
+  if (minimum === -Infinity) return "an integer"
+  return minimum === 0 ? "a non-negative integer" : `an integer of at least ${minimum}`
 }
 
 /** Like {@link wholeNumber}, for upper limits by their names. A limit may also be `Infinity` or `unbounded`. */

@@ -4,12 +4,9 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { InvalidDefinition } from "../../model/errors.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
 import { wholeNumber } from "../../model/validation/whole-number.ts"
-import { show } from "../../model/values/show.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { PROFILE_KEYS } from "../../system/rules/profile.ts"
 import type { RulesOf } from "../../system/rules/settings.ts"
 import type { SessionRules } from "../replica-rules.ts"
@@ -167,13 +164,6 @@ export interface ServerOptions extends RaftOptions {
   readonly leaderHints?: boolean
 }
 
-const integer = (name: string, value: unknown, min: number): number => {
-  if (Number.isSafeInteger(value) && value as number >= min) return value as number
-  throw new InvalidDefinition({
-    reason: `limits.${name} must be an integer of at least ${min}, but is ${show(value)}`,
-  })
-}
-
 /**
  * Whether a leader acts on the rejection of an acknowledged entry. It may report a gap in a pipeline, or a server that
  * has rejoined with a new disk. With neither feature, `matchIndex` only increases, as in figure 2 of the paper.
@@ -186,7 +176,9 @@ export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">,
   const { changes = 0, limits = {}, reads, servers, takesSnapshots, terms = "unbounded" } = options
   const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
   const { batchBytes = 2 ** 18, batchEntries = 64, batchesInFlight = 8, snapshotEntries = 256 } = limits
-  const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
+  const interval = snapshotEntries === "unbounded"
+    ? Infinity
+    : wholeNumber("limits.snapshotEntries", snapshotEntries, 1)
   validateFlags(rules, ["learners", "preVote", "checkQuorum", "stickyLeader", "pipelining"])
   return {
     self: options.self,
@@ -204,12 +196,12 @@ export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">,
     lease: wholeNumber("reads.lease", reads?.lease ?? 0),
     heartbeat: wholeNumber("timing.heartbeat", heartbeat),
     election: wholeNumber("timing.election", election),
-    jitter: wholeTicks("the jitter of the election timeout", jitter, 0),
+    jitter: wholeNumber("the jitter of the election timeout", jitter, 0),
     compactsOnDemand: takesSnapshots === true,
-    batchEntries: integer("batchEntries", batchEntries, 1),
-    batchBytes: integer("batchBytes", batchBytes, 3),
-    batchesInFlight: integer("batchesInFlight", batchesInFlight, 1),
-    retention: integer("retention", rules["limits.retention"], 0),
+    batchEntries: wholeNumber("limits.batchEntries", batchEntries, 1),
+    batchBytes: wholeNumber("limits.batchBytes", batchBytes, 3),
+    batchesInFlight: wholeNumber("limits.batchesInFlight", batchesInFlight, 1),
+    retention: wholeNumber("limits.retention", rules["limits.retention"], 0),
     snapshotEntries: takesSnapshots === false ? Infinity : interval,
   }
 }

@@ -4,9 +4,9 @@
  * @module
  */
 import { Data } from "effect"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { onSlowestClock } from "../../system/environment/clock-rate.ts"
 import { clock as clockOf } from "../../system/environment/clock.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { HEARTBEAT_RULE, type TimerRule } from "../../system/process/timer-rule.ts"
 import { type HeartbeatClock, minTimeout, TimeoutTooShort } from "../heartbeat.ts"
 
@@ -68,7 +68,7 @@ export const longestLease = (election: number, clock: HeartbeatClock): number =>
   const { rate } = clockOf(clock)
   // Only the ratio of the rates counts. A model's timers fire at whole global ticks, but real ones fire in between, so
   // the timeout must not be rounded up to such a tick.
-  return onSlowestClock(wholeTicks("the election timeout", election, 1), rate)
+  return onSlowestClock(wholeNumber("the election timeout", election, 1), rate)
 }
 
 /**

@@ -8,8 +8,8 @@ import { awaitable, needing } from "../../model/awaitable.ts"
 import type { InvalidDefinition } from "../../model/errors.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { deepCopy } from "../../model/values/copy.ts"
-import { show } from "../../model/values/show.ts"
 import type { Processes } from "../../system/blueprint.ts"
 import type { LocalState, StateOf } from "../../system/process/process.ts"
 import { retried } from "../node/callbacks.ts"
@@ -141,10 +141,9 @@ export const participant = <const L extends Processes, P = never, C = never, R =
     if (![prepare, commit, rollback].every((call) => typeof call === "function")) {
       return yield* invalid(`${name} needs the functions prepare, commit and rollback`)
     }
-    if (concurrency !== "unbounded" && !(Number.isInteger(concurrency) && concurrency >= 1)) {
-      return yield* invalid(
-        `the concurrency of ${name} is ${show(concurrency)}; give a positive integer, or "unbounded"`,
-      )
+    if (concurrency !== "unbounded") {
+      const advice = `, or "unbounded"`
+      yield* attempt<InvalidDefinition>()(() => wholeNumber(`the concurrency of ${name}`, concurrency, 1, { advice }))
     }
     const started = yield* Deferred.make<ServedNode>()
     const slots = yield* Semaphore.make(concurrency === "unbounded" ? Infinity : concurrency)

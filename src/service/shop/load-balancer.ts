@@ -8,12 +8,12 @@ import { Schema } from "effect"
 import { backends, type Balancer } from "../../balance/balancer.ts"
 import { countsRequests } from "../../balance/release.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { andThen, type AnyProcess } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
@@ -104,7 +104,7 @@ export const loadBalancer = (
   const { recoverAfter = 10, recoveries = 0, releasesFinished = recoveries !== 0, renewsRecoveries = false } =
     knownOptions("loadBalancer", recovery, ["recoveries", "recoverAfter", "renewsRecoveries", "releasesFinished"])
   const maxRecoveries = atMost("recoveries", recoveries)
-  wholeTicks("recoverAfter", recoverAfter, 1)
+  wholeNumber("recoverAfter", recoverAfter, 1)
   const renews = renewsRecoveries && maxRecoveries < Infinity
   const persists = maxRecoveries > 0 || renews
   const releases = releasesFinished && countsRequests(balancer)

@@ -9,12 +9,12 @@ import { copyJson } from "../../history/json-copy.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { tryCallback } from "../../model/caught-error.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { named } from "../../system/blueprint.ts"
 import type { Clock } from "../../system/environment/clock.ts"
 import type { AnyNetwork } from "../../system/environment/network.ts"
 import type { Faults } from "../../system/faults/fault.ts"
 import { withSubjects } from "../../system/process/subjects.ts"
-import { wholeTicks } from "../../system/process/ticks.ts"
 import { system } from "../../system/system.ts"
 import { keyedService } from "../idempotency-key/constructors.ts"
 import { returnedJson } from "../returned-json.ts"
@@ -71,7 +71,7 @@ export const outboxService = (
       "period",
     ],
   )
-  wholeTicks("the period of a relay", period, 1)
+  wholeNumber("the period of a relay", period, 1)
   const tryEventOf = (order: Schema.Json): Schema.Json | undefined =>
     tryCallback("eventOf", () => returnedJson("eventOf", eventOf(copyJson(order))), () => undefined)
   const rules = outboxServiceRules({ self, consumer, orders, eventOf: tryEventOf, period })

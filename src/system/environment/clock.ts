@@ -27,9 +27,9 @@
  */
 import { Schema } from "effect"
 import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
-import { show } from "../../model/values/show.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { type Budget, budget } from "../faults/budget.ts"
-import { type Ticks, wholeTicks } from "../process/ticks.ts"
+import type { Ticks } from "../process/ticks.ts"
 import { clockRate } from "./clock-rate.ts"
 
 /**
@@ -97,12 +97,12 @@ export const clock = (definition: Clock): PlannedClock => {
     "jumps",
   ])
   withKnownKeys("the jumps of a clock", jumps, ["total", "by"])
-  if (horizon !== undefined) wholeTicks("the horizon of a clock", horizon, 0)
-  wholeTicks("the skew of a clock", skew, 0)
-  wholeTicks("the option late of a clock", late, 0)
+  if (horizon !== undefined) wholeNumber("the horizon of a clock", horizon, 0)
+  wholeNumber("the skew of a clock", skew, 0)
+  wholeNumber("the option late of a clock", late, 0)
   budget("jumps", jumps.total)
   for (const by of jumps.by ?? []) {
-    if (!Number.isSafeInteger(by)) throw invalid(`a clock jumps by ${show(by)}; expected a whole number of ticks`)
+    wholeNumber("the jump of a clock", by, -Infinity)
   }
   if (skew > 0 && rate !== undefined) {
     throw invalid("a clock has both a skew and a rate; use skew for synchronised clocks, or rate for free-running ones")

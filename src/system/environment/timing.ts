@@ -11,6 +11,7 @@ import { rewrapping } from "../../model/rewrapping.ts"
 import { systemPartsOf, withSystemParts } from "../../model/system-parts.ts"
 import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { isTrue } from "../../model/validation/predicates.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 import { show } from "../../model/values/show.ts"
 import type { State } from "../../model/variables/variable.ts"
 import { BACKLOG, type BacklogArgument } from "./backlog.ts"
@@ -203,9 +204,7 @@ export const longTimeouts = <M extends AnyModel>(
   if (unknown !== undefined) {
     throw invalid(`${model.name} has no timer ${show(unknown)}; expected one of: ${timing.timers.join(", ")}`)
   }
-  if (backlog !== undefined && !(Number.isSafeInteger(backlog) && backlog > 0)) {
-    throw invalid(`the backlog of longTimeouts is ${show(backlog)}; give a positive integer, or leave the option out`)
-  }
+  if (backlog !== undefined) wholeNumber("the backlog of longTimeouts", backlog, 1)
   const which = timers === undefined ? "timeouts are" : `the timeouts ${timers.join(", ")} are`
   const description = `${which} longer than a round trip: they fire only when no message can be delivered`
   return guarding(

@@ -4,6 +4,7 @@
  * @module
  */
 import { InvalidBudget } from "../../model/errors.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 
 /**
  * The maximum number of times that a fault may occur, or `unbounded`.
@@ -27,10 +28,8 @@ export type Budget = number | "unbounded"
  *
  * @category Faults
  */
-export const budget = (of: string, value: Budget): Budget => {
-  if (value !== "unbounded" && !(Number.isSafeInteger(value) && value >= 0)) throw new InvalidBudget({ of, value })
-  return value
-}
+export const budget = (of: string, value: Budget): Budget =>
+  value === "unbounded" ? value : wholeNumber(of, value, 0, { error: () => new InvalidBudget({ of, value }) })
 
 /** Validates a budget, and returns it as a number: `Infinity` if it is `unbounded`. */
 export const atMost = (of: string, value: Budget): number => {

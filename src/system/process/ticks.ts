@@ -5,7 +5,7 @@
  */
 import { InvalidDefinition } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
-import { show } from "../../model/values/show.ts"
+import { wholeNumber } from "../../model/validation/whole-number.ts"
 
 /**
  * An inclusive range of clock ticks.
@@ -18,19 +18,6 @@ export interface Ticks {
 }
 
 /**
- * Validates a number of ticks, and returns it.
- *
- * @param of - what it measures, for the error message.
- * @throws {@link InvalidDefinition} unless it is an integer of at least `minimum`.
- */
-export const wholeTicks = (of: string, value: number, minimum: number): number => {
-  if (Number.isSafeInteger(value) && value >= minimum) return value
-  throw new InvalidDefinition({
-    reason: `${of} is ${show(value)}; expected a whole number of ticks, ${minimum} or more`,
-  })
-}
-
-/**
  * Validates a range of ticks, and returns it.
  *
  * @param of - what it measures, for the error message.
@@ -39,8 +26,8 @@ export const wholeTicks = (of: string, value: number, minimum: number): number =
  */
 export const ticks = (of: string, given: Ticks, minimum: Ticks): Ticks => {
   const { max, min } = withKnownKeys(of, given, ["min", "max"])
-  wholeTicks(`the min of ${of}`, min, minimum.min)
-  wholeTicks(`the max of ${of}`, max, minimum.max)
+  wholeNumber(`the min of ${of}`, min, minimum.min)
+  wholeNumber(`the max of ${of}`, max, minimum.max)
   if (min <= max) return { min, max }
   throw new InvalidDefinition({
     reason: `the min of ${of} is ${min}, but its max is ${max}; the max must be at least ${min}`,

@@ -191,7 +191,7 @@ describe("a mistake in the test", () => {
     ["without the method pick", () => checkBalancer({ policy: "random", create: () => ({}) as never })],
     ["the name of a backend", () => checkBalancer({ policy: "random", create: ([a]) => ({ pick: () => a as never }) })],
     ["coolDown in the subject of checkBreaker is missing", () => breaker({ coolDown: undefined })],
-    ["probes in the subject of checkBreaker is 0; it must be at least 1", () => breaker({ probes: 0 })],
+    ["probes in the subject of checkBreaker is 0; expected an integer of at least 1", () => breaker({ probes: 0 })],
     ["probes in the subject of checkBreaker is 1.5", () => breaker({ probes: 1.5 })],
     ["contradicts rests: false", () => breaker({ rests: false, ignoresOldCalls: true })],
     ["a function that makes one call through it", () => breaker({ breaker: () => ({ fire() {} }) })],

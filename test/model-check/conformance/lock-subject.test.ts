@@ -110,7 +110,7 @@ const candidate = { lease: 1_000, store, client: () => ({ isHeld: () => false })
 const plain = { store, client: () => ({ acquire() {}, release() {} }) }
 
 it.each<[string, Parameters<typeof checkLock<Documents<string>>>[0]]>([
-  ["permits in the subject of checkLock is 0; test with 1 to 10", { ...lock, permits: 0 }],
+  ["permits in the subject of checkLock is 0; expected an integer from 1 to 10", { ...lock, permits: 0 }],
   ["token in the subject of checkLock needs a single holder", { ...lock, permits: 2, token: Number }],
   ["cannot check permits and sharedMode together", { ...lock, permits: 2, sharedMode: true }],
   ["without the method isHeld", { ...plain, detectsLoss: true }],

@@ -198,7 +198,7 @@ describe("the kits for nodes", () => {
     ["without the method propose", () => checkConsensus<any>({ node: () => ({}) })],
     ["n0 has no such method", () => checkConsensus({ node: ({ peers }) => ({ propose: peers[0].prepare }) })],
     ["unknown key size", () => checkConsensus({ ...dictatorship, size: 5 } as never)],
-    ["it must be at least 3", () => checkConsensus({ ...dictatorship, nodes: 2 })],
+    ["expected an integer of at least 3", () => checkConsensus({ ...dictatorship, nodes: 2 })],
     ["it must be from 0 to 2", () => checkReplicatedStore<any>({ node: () => ({}), tolerates: { failures: 3 } })],
     ["a failing node", () => checkReplicatedStore<any>({ node: () => ({}), tolerates: { failures: 1, of: [3] } })],
     ["sleep", () => checkConsensus({ node: () => ({ propose: spin }) })],

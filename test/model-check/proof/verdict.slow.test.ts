@@ -194,7 +194,7 @@ export const limited = proof({ name: "limited", module: import.meta.url }, (any)
 
   it("rejects any other value in an instance", async () => {
     const { model } = (await proofsOf(limited(shared, "0")))[0]
-    expect(() => model({ limit: -1 })).toThrow(`limit, unless it is "unbounded", must be an integer from 0, but is -1`)
+    expect(() => model({ limit: -1 })).toThrow(`limit is -1; expected a non-negative integer, or "unbounded"`)
   })
 })
 
@@ -826,7 +826,7 @@ describe("prove", () => {
   it.each([
     [optimisticLockProof, { effort: 0 }, "the effort must be a number from 0.001 to 100, but is 0"],
     [optimisticLockProof, { sead: 1 } as ProveOptions, "sead"],
-    [optimisticLockProof, { seed: -1 }, "the seed must be an integer"],
+    [optimisticLockProof, { seed: -1 }, "the seed is -1; expected an integer from 0"],
     [proof({ name: "x", module: "lock.ts" }, () => ({})), {}, "give import.meta.url"],
   ])("fails on bad input: %#", async (given, options, reason) => {
     const error = await Effect.runPromise(Effect.flip(prove(given, options)))

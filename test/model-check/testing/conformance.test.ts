@@ -331,15 +331,15 @@ describe("a vacuous or invalid test", () => {
     [
       locked,
       { unreachable: { aquire: "" } },
-      "locked: unknown key aquire in the unreachable actions of locked; expected one of: acquire, release",
+      "locked: unknown key aquire in the unreachable actions of locked; did you mean acquire?",
     ],
     [
       locked,
       { walk: 3 },
-      "locked: unknown key walk in the options of conforms for locked; expected one of: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable, mustReach",
+      "locked: unknown key walk in the options of conforms for locked; did you mean walks?",
     ],
     [locked, { milliseconds: NaN }, "locked: milliseconds is NaN; expected a positive number"],
-    [locked, { walks: 0 }, "locked: the number of walks is 0; give an integer of at least 1"],
+    [locked, { walks: 0 }, "locked: the number of walks is 0; expected an integer of at least 1"],
     [locked, { actions: { acquire: () => {} } }, "locked: the system has no function for the action release of locked"],
     [
       locked,

@@ -93,7 +93,7 @@ describe("jump hash", () => {
   it("rejects a bucket count that is not a positive integer", () => {
     for (const buckets of [0, -1, 1.5, Number.NaN]) {
       expect(() => jumpHash(1n, buckets)).toThrow(
-        new InvalidBackends({ reason: `there are ${buckets} buckets; give a whole number from 1` }),
+        new InvalidBackends({ reason: `buckets is ${buckets}; expected an integer of at least 1` }),
       )
     }
   })
@@ -228,7 +228,7 @@ describe("Maglev", () => {
       filledMaglevTable([{ name: "a", offset: 0, skip: 2, weight }], size)
     expect(fill(4, 1)).toThrow("a reaches no free slot in a table of 4; give a prime number of slots")
     for (const weight of [0, 1.5, 2 ** 53]) {
-      expect(fill(5, weight)).toThrow(`the weight of a is ${weight}; give a whole number from 1`)
+      expect(fill(5, weight)).toThrow(`the weight of a is ${weight}; expected an integer of at least 1`)
     }
     expect(fill(5, 2 ** 53 - 1)()).toEqual(Array(5).fill("a"))
     expect(fill(5, 1)()).toEqual(Array(5).fill("a"))
@@ -336,13 +336,13 @@ describe("consistent hashing", () => {
   it("rejects a bound below the average, and a ring without points", () => {
     for (const percent of [99, 0, -5, 110.5, Number.NaN]) {
       expect(() => consistentHashing({ percent })).toThrow(
-        new InvalidDefinition({ reason: `a bound of ${percent} % of the average; give a whole number from 100` }),
+        new InvalidDefinition({ reason: `percent is ${percent}; expected an integer of at least 100` }),
       )
     }
     for (const points of [0, -1, 1.5]) {
       expect(() => consistentHashing({ points })).toThrow(
         new InvalidDefinition({
-          reason: `${points} points on the circle for each backend; give a whole number from 1`,
+          reason: `points is ${points}; expected an integer of at least 1`,
         }),
       )
     }

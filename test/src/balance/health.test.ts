@@ -42,7 +42,7 @@ describe("a health check", () => {
   it("rejects thresholds that are not positive integers", () => {
     for (const wrong of [0, -1, 1.5, Number.NaN]) {
       expect(errorMessage(() => healthCheck({ fall: wrong, rise: 1 }))).toContain(
-        `the threshold fall is ${wrong}; give a whole number from 1`,
+        `the threshold fall is ${wrong}; expected an integer of at least 1`,
       )
       expect(errorMessage(() => healthCheck({ fall: 1, rise: wrong }))).toContain(`the threshold rise is ${wrong}`)
     }
@@ -73,7 +73,7 @@ describe("Envoy's health check", () => {
 
   it("rejects invalid thresholds, using Envoy's names for them", () => {
     expect(errorMessage(() => envoyHealthCheck({ unhealthyThreshold: 0, healthyThreshold: 1 }))).toContain(
-      "the threshold unhealthyThreshold is 0; give a whole number from 1",
+      "the threshold unhealthyThreshold is 0; expected an integer of at least 1",
     )
     expect(errorMessage(() => envoyHealthCheck({ unhealthyThreshold: 1, healthyThreshold: 1.5 }))).toContain(
       "the threshold healthyThreshold is 1.5",
@@ -134,11 +134,11 @@ describe("outlier ejection", () => {
 
   it("rejects invalid thresholds and percentages", () => {
     expect(errorMessage(() => outlierEjection({ failures: 0, percent: 50 }))).toContain(
-      "ejection after 0 failures; give a whole number from 1",
+      "failures is 0; expected an integer of at least 1",
     )
     for (const percent of [-1, 101, 0.5]) {
       expect(errorMessage(() => outlierEjection({ failures: 1, percent }))).toContain(
-        `${percent} % may be ejected; give a whole number from 0 to 100`,
+        `percent is ${percent}; expected an integer from 0 to 100`,
       )
     }
   })
@@ -170,7 +170,7 @@ describe("panic", () => {
 
   it("rejects an invalid percentage", () => {
     for (const percent of [-1, 101, 1.5]) {
-      expect(errorMessage(() => panicBelow(percent))).toContain(`a panic below ${percent} %`)
+      expect(errorMessage(() => panicBelow(percent))).toContain(`the percentage of a panic is ${percent}`)
     }
   })
 })
@@ -204,7 +204,7 @@ describe("slow start", () => {
   it("rejects invalid windows", () => {
     for (const [minimum, window] of [[0, 4], [5, 4], [1, 2.5], [1.5, 4]] as const) {
       expect(errorMessage(() => slowStart({ window, minimum }))).toContain(
-        `a slow start from ${minimum} to ${window} steps`,
+        " of a slow start is ",
       )
     }
   })

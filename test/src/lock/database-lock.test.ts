@@ -102,9 +102,9 @@ describe("a database lock", () => {
   })
 
   it.each([
-    [0, 1, "clients is 0; a database lock needs at least one"],
-    [1, 0, "entries is 0; each client must be able to lock once"],
-    [1, 1.5, "entries is 1.5; each client must be able to lock once"],
+    [0, 1, "clients is 0; expected an integer of at least 1"],
+    [1, 0, "entries is 0; expected an integer of at least 1"],
+    [1, 1.5, "entries is 1.5; expected an integer of at least 1"],
   ])("rejects %d clients with %d entries", (clients, entries, reason) => {
     const make = () => databaseLock({ lock: "row", clients, entries, network: connections() })
     expect(make).toThrow(InvalidDefinition)

@@ -149,8 +149,8 @@ describe("Maekawa's algorithm rejects a definition", () => {
     [[], [1], "there are 0 request sets; give one for each of at least two nodes"],
     [[["p1", "p3"], ["p1"]], [1], "a request set has p3, which is not among p1, p2"],
     [[["p1", "p1"], ["p1"]], [1], "the request set {p1, p1} has a node twice"],
-    [[["p1"], ["p1"]], [-1], "entries has -1; say how often a node enters, or 0"],
-    [[["p1"], ["p1"]], [NaN], "entries has NaN; say how often a node enters, or 0"],
+    [[["p1"], ["p1"]], [-1], "an element of entries is -1; expected a non-negative integer"],
+    [[["p1"], ["p1"]], [NaN], "an element of entries is NaN; expected a non-negative integer"],
     [[["p1"], ["p1"]], [0, 0, 1], "no node may enter; give entries to some"],
   ])("with request sets %j and entries %j", (requestSets, entries, reason) => {
     expect(make(requestSets, entries)).toThrow(InvalidDefinition)

@@ -114,12 +114,12 @@ describe("an optimistic lock", () => {
 describe("an optimistic lock rejects", () => {
   it.each([
     [[], 1, "an optimistic lock without updates has no client; give one update for each"],
-    [[1, 0], 1, "an update is 0; give a whole number that changes something"],
-    [[1.5], 1, "an update is 1.5; give a whole number that changes something"],
-    [[Infinity], 1, "an update is Infinity; give a whole number that changes something"],
-    [[1], 0, "maxAttempts is 0; a client needs at least one attempt"],
-    [[1], 2.5, "maxAttempts is 2.5; a client needs at least one attempt"],
-    [[1], NaN, "maxAttempts is NaN; a client needs at least one attempt"],
+    [[1, 0], 1, "an update is 0; give one that changes something"],
+    [[1.5], 1, "an update is 1.5; expected an integer"],
+    [[Infinity], 1, "an update is Infinity; expected an integer"],
+    [[1], 0, "maxAttempts is 0; expected an integer of at least 1"],
+    [[1], 2.5, "maxAttempts is 2.5; expected an integer of at least 1"],
+    [[1], NaN, "maxAttempts is NaN; expected an integer of at least 1"],
   ])("updates %j with %d attempts", (updates, maxAttempts, reason) => {
     const make = () => optimisticLock({ updates, maxAttempts, network: fifo() })
     expect(make).toThrow(InvalidDefinition)

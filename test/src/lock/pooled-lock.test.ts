@@ -113,10 +113,10 @@ describe("a lock through a pool", () => {
   })
 
   it.each([
-    [{ clients: 0 }, "clients is 0; a lock through a pool needs at least 1"],
-    [{ sessions: 0 }, "sessions is 0; a lock through a pool needs at least 1"],
-    [{ entries: -1 }, "entries is -1; a lock through a pool needs at least 1"],
-    [{ sessions: 1.5 }, "sessions is 1.5; a lock through a pool needs at least 1"],
+    [{ clients: 0 }, "clients is 0; expected an integer of at least 1"],
+    [{ sessions: 0 }, "sessions is 0; expected an integer of at least 1"],
+    [{ entries: -1 }, "entries is -1; expected an integer of at least 1"],
+    [{ sessions: 1.5 }, "sessions is 1.5; expected an integer of at least 1"],
   ])("rejects %j", (wrong, reason) => {
     const sizes = { clients: 1, sessions: 1, entries: 1, ...wrong }
     const make = () => pooledLock({ pooling: "session", lock: "session", ...sizes, network: unordered() })

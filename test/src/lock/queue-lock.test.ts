@@ -179,10 +179,10 @@ it("defaults to a perfect failure detector for session expiry", () => {
 
 describe("a queue lock rejects a definition", () => {
   it.each([
-    [0, 1, "clients is 0; a queue lock needs at least one"],
-    [1.5, 1, "clients is 1.5; a queue lock needs at least one"],
-    [1, 0, "entries is 0; each client must be able to ask for the lock once"],
-    [1, NaN, "entries is NaN; each client must be able to ask for the lock once"],
+    [0, 1, "clients is 0; expected an integer of at least 1"],
+    [1.5, 1, "clients is 1.5; expected an integer of at least 1"],
+    [1, 0, "entries is 0; expected an integer of at least 1"],
+    [1, NaN, "entries is NaN; expected an integer of at least 1"],
   ])("with %d clients and %d entries", (clients, entries, reason) => {
     const make = () => queueLock({ clients, entries, network: connections() })
     expect(make).toThrow(InvalidDefinition)

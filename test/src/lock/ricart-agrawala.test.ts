@@ -66,11 +66,11 @@ describe("Ricart and Agrawala's algorithm", () => {
 
 describe("Ricart and Agrawala's algorithm rejects a definition", () => {
   it.each([
-    [1, 1, "nodes is 1; there must be two that exclude each other"],
-    [0, 1, "nodes is 0; there must be two that exclude each other"],
-    [2.5, 1, "nodes is 2.5; there must be two that exclude each other"],
-    [2, 0, "entries is 0; each node must be able to enter once"],
-    [2, NaN, "entries is NaN; each node must be able to enter once"],
+    [1, 1, "nodes is 1; expected an integer of at least 2"],
+    [0, 1, "nodes is 0; expected an integer of at least 2"],
+    [2.5, 1, "nodes is 2.5; expected an integer of at least 2"],
+    [2, 0, "entries is 0; expected an integer of at least 1"],
+    [2, NaN, "entries is NaN; expected an integer of at least 1"],
   ])("with %d nodes and %d entries", (nodes, entries, reason) => {
     const make = () => ricartAgrawala({ nodes, entries, network: unordered() })
     expect(make).toThrow(InvalidDefinition)

@@ -145,14 +145,14 @@ describe("a semaphore", () => {
   })
 
   it.each([
-    [{ permits: 0 }, "permits is 0; a semaphore needs at least 1"],
-    [{ permits: -1 }, "permits is -1; a semaphore needs at least 1"],
-    [{ permits: 1.5 }, "permits is 1.5; a semaphore needs at least 1"],
-    [{ permits: Infinity }, "permits is Infinity; a semaphore needs at least 1"],
-    [{ clients: 0 }, "clients is 0; a semaphore needs at least 1"],
-    [{ requests: NaN }, "requests is NaN; a semaphore needs at least 1"],
-    [{ lease: { term: 0, lease: 3 } }, "the term of a lease is 0; expected a whole number of ticks, 1 or more"],
-    [{ lease: { term: 1, lease: 1.5 } }, "a lease is 1.5; expected a whole number of ticks, 1 or more"],
+    [{ permits: 0 }, "permits is 0; expected an integer of at least 1"],
+    [{ permits: -1 }, "permits is -1; expected an integer of at least 1"],
+    [{ permits: 1.5 }, "permits is 1.5; expected an integer of at least 1"],
+    [{ permits: Infinity }, "permits is Infinity; expected an integer of at least 1"],
+    [{ clients: 0 }, "clients is 0; expected an integer of at least 1"],
+    [{ requests: NaN }, "requests is NaN; expected an integer of at least 1"],
+    [{ lease: { term: 0, lease: 3 } }, "the term of a lease is 0; expected an integer of at least 1"],
+    [{ lease: { term: 1, lease: 1.5 } }, "a lease is 1.5; expected an integer of at least 1"],
     [{ delay: { min: -1, max: 1 } }, "the min of the delay of messages is -1"],
     [{ delay: { min: 0, max: 0 } }, "the max of the delay of messages is 0"],
     [{ delay: { min: 2, max: 1 } }, "the min of the delay of messages is 2, but its max is 1"],
@@ -201,9 +201,9 @@ describe("a reader–writer lock", () => {
 
   it.each([
     [{ readers: 0, writers: 0 }, "a reader–writer lock without readers and writers has no client"],
-    [{ readers: -1 }, "readers is -1; a reader–writer lock needs at least 0"],
-    [{ writers: 0.5 }, "writers is 0.5; a reader–writer lock needs at least 0"],
-    [{ requests: 0 }, "requests is 0; a reader–writer lock needs at least 1"],
+    [{ readers: -1 }, "readers is -1; expected a non-negative integer"],
+    [{ writers: 0.5 }, "writers is 0.5; expected a non-negative integer"],
+    [{ requests: 0 }, "requests is 0; expected an integer of at least 1"],
   ])("rejects %j", (wrong, reason) => {
     const make = () => readerWriterLock({ readers: 1, writers: 1, requests: 1, ...times, ...wrong })
     expect(make).toThrow(InvalidDefinition)

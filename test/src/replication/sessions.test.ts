@@ -118,7 +118,9 @@ describe("the session table", () => {
 
   it.each([0, -1, 1.5, NaN])("rejects maxSessions = %s", (maxSessions) => {
     expect(() => noSessions(list, maxSessions)).toThrow(InvalidDefinition)
-    expect(() => noSessions(list, maxSessions)).toThrow("give a positive integer, or omit it to keep all sessions")
+    expect(() => noSessions(list, maxSessions)).toThrow(
+      "expected an integer of at least 1, or omit it to keep all sessions",
+    )
   })
 
   it("executes no request twice, however clients restart and messages are duplicated, reordered or lost", async () => {

@@ -30,10 +30,10 @@ it("a process that cannot start reports why, and releases its port and log", asy
     "the address of p2 is \"nowhere\"; give host:port",
   )
   expect(await startError({ name: "p2", milliseconds: { coordinater: 1 } })).toBe(
-    "unknown key coordinater in milliseconds of p2; expected one of: coordinator",
+    "unknown key coordinater in milliseconds of p2; did you mean coordinator?",
   )
   expect(await startError({ name: "p2", millisecond: 1 } as object)).toContain(
-    "unknown key millisecond in the options of p2; expected one of: name, ",
+    "unknown key millisecond in the options of p2; did you mean milliseconds?",
   )
   await p1.close()
   expect((await p1.stopped).message).toBe("p1 has stopped: it was closed")

@@ -198,7 +198,7 @@ describe("transact", () => {
   it.each([0, 1.5, "all"])("rejects a concurrency of %s", (concurrency) =>
     inMemory(Effect.fn(function*(storeOf) {
       const { message } = yield* Effect.flip(setUp(storeOf).p1({ concurrency: concurrency as number }))
-      expect(message).toContain(`give a positive integer, or "unbounded"`)
+      expect(message).toContain(`expected an integer of at least 1, or "unbounded"`)
     })))
 
   it("applies the known outcomes before a participant closes, and meanwhile prepares nothing", () =>

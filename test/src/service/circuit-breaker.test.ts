@@ -116,7 +116,7 @@ describe("a circuit breaker", () => {
   it("rejects invalid thresholds and duplicate callers", () => {
     const given = { callers: ["c1"], service: "service" }
     expect(() => circuitBreaker({ ...given, failures: 0 })).toThrow(
-      "opens after 0 failures; give a positive integer",
+      "the failures of a circuit breaker is 0; expected an integer of at least 1",
     )
     expect(() => circuitBreaker({ ...given, coolDown: 0 })).toThrow("the coolDown of a circuit breaker is 0")
     expect(() => circuitBreaker({ ...given, timeout: 1.5 })).toThrow("the timeout of a circuit breaker is 1.5")

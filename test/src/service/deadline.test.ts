@@ -95,7 +95,7 @@ describe("a call with a deadline", () => {
   })
 
   it("is rejected with too short a timeout, or with duplicate callers", () => {
-    expect(() => chain()).toThrow("the timeout of c1 is 0; expected a whole number of ticks, 3 or more")
+    expect(() => chain()).toThrow("the timeout of c1 is 0; expected an integer of at least 3")
     expect(() => chain(8, 0)).toThrow(InvalidDefinition)
     expect(() => impatientCaller({ self: "c1", to: "s1", timeout: 2, allowance: 2 })).toThrow(InvalidDefinition)
     expect(() => timedService({ callers: ["c1", "c1"], allowance: 2 })).toThrow("two callers of a service are named c1")

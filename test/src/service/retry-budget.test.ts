@@ -97,7 +97,7 @@ describe("retries in a chain", () => {
   it("reject invalid budgets, attempts, backoff bounds and callers", () => {
     const given = { callers: ["c1"], service: "service", attempts: 2 }
     expect(() => retrier({ ...given, budget: { ...budget, reserve: 0 } })).toThrow(
-      "the reserve of a retry budget is 0; give a positive integer, or 1 attempt to turn retries off",
+      "the reserve of a retry budget is 0; expected an integer of at least 1, or 1 attempt to turn retries off",
     )
     expect(() => retrier({ ...given, budget: { ...budget, callsPerRetry: 0.5 } })).toThrow(InvalidDefinition)
     expect(() => retrier({ ...given, attempts: 0 })).toThrow("the number of attempts is 0")

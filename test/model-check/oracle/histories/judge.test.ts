@@ -395,10 +395,10 @@ describe("judge rejects", () => {
       `unknown consistency "linearisable"; expected one of: linearizable,`,
     )
     expect(checking({ consistancy: "causal" })).toThrow(
-      "unknown key consistancy in the options of judge; expected one of: ",
+      "unknown key consistancy in the options of judge; did you mean consistency?",
     )
     expect(checking({ staleness: { version: 2 } })).toThrow(
-      "unknown key version in staleness; expected one of: versions, time",
+      "unknown key version in staleness; did you mean versions?",
     )
   })
 

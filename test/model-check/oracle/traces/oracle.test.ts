@@ -377,7 +377,7 @@ describe("Oracle", () => {
   it.each<[object, string]>([
     [
       { unloged: 1 },
-      "unknown key unloged in the options of an Oracle; expected one of: unlogged, unloggedActions, milliseconds, bytes",
+      "unknown key unloged in the options of an Oracle; did you mean unlogged?",
     ],
     [{ unlogged: -1 }, "unlogged is -1; expected a non-negative integer"],
     [{ unlogged: 0.5 }, "unlogged is 0.5; expected a non-negative integer"],

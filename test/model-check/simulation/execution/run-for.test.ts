@@ -92,10 +92,10 @@ describe("world.runFor", () => {
   })
 
   it.each([
-    [(world: World) => world.runFor(-1), /needs a whole number of milliseconds.*but got -1/],
-    [(world: World) => world.runFor(1, { after: "1 day" as never }), /option after, but got '1 day'/],
-    [(world: World) => world.runFor(1, { skip: 1 } as never), /give \{ after: milliseconds \}/],
-    [(world: World) => world.runFor(1, DAY as never), /give \{ after: milliseconds \}/],
+    [(world: World) => world.runFor(-1), /the length of world.runFor is -1/],
+    [(world: World) => world.runFor(1, { after: "1 day" as never }), /option after of world.runFor is "1 day"/],
+    [(world: World) => world.runFor(1, { skip: 1 } as never), /unknown key skip in/],
+    [(world: World) => world.runFor(1, DAY as never), /expected an object with after/],
     [(world: World) => world.process("bob", () => world.runFor(1)), /call it in the setup/],
   ])("rejects a wrong call (%#)", async (call, message) => {
     await expect(simulate((world) => (call(world), world.process("ann", () => {})))).rejects.toThrow(message)

@@ -181,7 +181,7 @@ describe("a backlog", () => {
   it.each([0, -1, 1.5, Infinity, "2", null])("cannot be %s", (backlog) => {
     const applied = () => longTimeouts(atMost(2), { backlog } as never)
     expect(applied).toThrow(InvalidDefinition)
-    expect(applied).toThrow("give a positive integer")
+    expect(applied).toThrow("expected an integer of at least 1")
   })
 
   it("stays in force inside and outside other wrappers", () => {

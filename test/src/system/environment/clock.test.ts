@@ -304,7 +304,7 @@ describe("time without a horizon", () => {
 describe("a clock rejects", () => {
   it.each([-1, 0.5, Number.NaN, Infinity])("%s as a number of ticks", (ticks) => {
     expect(() => clock({ horizon: ticks })).toThrow(
-      /the horizon of a clock is .*; expected a whole number of ticks, 0 or/,
+      /the horizon of a clock is .*; expected a non-negative integer/,
     )
     expect(() => clock({ horizon: 1, skew: ticks })).toThrow(/the skew of a clock is /)
     expect(() => clock({ late: ticks })).toThrow(/the option late of a clock is /)

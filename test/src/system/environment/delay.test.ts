@@ -160,7 +160,7 @@ describe("a delay is rejected", () => {
     for (const network of [unordered, fifo, connections]) {
       expect(() => network({ delay: { min: 0, max } })).toThrow(InvalidDefinition)
       expect(() => network({ delay: { min: 0, max } })).toThrow(
-        `the max of the delay of messages is ${max}; expected a whole number of ticks, 1 or more`,
+        `the max of the delay of messages is ${max}; expected an integer of at least 1`,
       )
     }
   })
