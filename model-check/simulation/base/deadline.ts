@@ -8,6 +8,8 @@ import { realTime } from "./event-loop.ts"
 /** A limit of real time. */
 export class Deadline {
   #end: number
+  /** Present while its clock is stopped. */
+  #stoppedAt: number | undefined
   readonly #signal: AbortSignal | undefined
 
   /** @param signal - ends the time early. */
@@ -21,17 +23,25 @@ export class Deadline {
   }
 
   get hasPassed(): boolean {
-    return this.isAborted || realTime() >= this.#end
+    return this.isAborted || this.remaining <= 0
   }
 
   /** In milliseconds. */
   get remaining(): number {
-    return this.#end - realTime()
+    return this.#end - (this.#stoppedAt ?? realTime())
   }
 
-  /** A deadline at the same time, which does not move with this one. */
-  copy(): Deadline {
-    return new Deadline(this.remaining / 1_000, this.#signal)
+  /** A deadline with the same remaining time, whose clock runs only in {@link runningDuring}. */
+  stoppedCopy(): Deadline {
+    const copy = new Deadline(this.remaining / 1_000, this.#signal)
+    copy.#stoppedAt = realTime()
+    return copy
+  }
+
+  runningDuring<A>(work: () => Promise<A>): Promise<A> {
+    this.#end = realTime() + this.remaining
+    this.#stoppedAt = undefined
+    return work().finally(() => this.#stoppedAt = realTime())
   }
 
   /** The deadline after half of the remaining time. */

@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { counted } from "../../report/text/count.ts"
-import { type Findings, warningLines } from "../result/findings.ts"
+import type { Findings } from "../result/result.ts"
+import { isObstacle } from "../scheduling/facts.ts"
 import { parseToken } from "../search/replay-token.ts"
-import { failureOf, withQuestion } from "./open-facts.ts"
-import type { Main, Pass } from "./pass.ts"
+import { failureOf, type Main, mayAsk, type Pass, type Prelude } from "./pass.ts"
 import { near } from "./stale-tokens.ts"
 
 const CONDITION = "the processes share no variables. If so, add { isolated: true }, and otherwise { isolated: false }"
@@ -31,25 +30,25 @@ const repeated = async ({ result }: Findings, main: Main): Promise<Findings | un
   return findings?.result.violation || findings?.isSuspect ? findings : undefined
 }
 
-const asking = ({ passed, result, session }: Main, { result: reduced }: Findings): Findings => {
-  const { bound = 0, executions, warnings = [] } = result
-  const reason = "the code holds if its processes share no variables. If so, add { isolated: true }"
-  const report = [
-    `incomplete: ${reason}, which needs ${counted(reduced.executions, "execution")}.`,
-    `Otherwise make the scenario smaller, since its search cannot finish in ${session.settings.maxSeconds} s. ` +
-    "To run it anyway, add { isolated: false } and raise maxSeconds.",
-    `All schedules with at most ${counted(bound, "deviation")} have passed (${counted(executions, "execution")}).`,
-    ...warningLines(warnings),
-  ].join("\n")
-  return { passed, result: { ...result, reason, report } }
-}
+const unlessOff: Prelude = async ({ facts }) =>
+  isObstacle(facts.sharing) ? { limit: "the reduction is off" } : undefined
 
-/** A failure of the pass is a violation, and its `holds` is only a question. Otherwise it returns the same findings. */
-export const asViolationOrAdvice: Pass["failure"] = async (first, search, main) => {
-  // A failure that is found late needs time to be repeated.
-  const searched = await main.session.deadline.excluding(search)
-  const { findings } = searched
-  const failure = failureOf(searched)
-  if (failure === undefined) return findings?.result.verdict === "holds" ? asking(main, findings) : first
-  return (findings && await repeated(findings, main)) ?? withQuestion(first, CONDITION, failure)
+/** A failure of the trial is a violation, and its `holds` is only a question. Otherwise the main search runs whole. */
+export const isolation: Pass = {
+  applies: ({ progress }) => progress.hasGivenUp,
+  run: async (main) => {
+    if (!mayAsk(main)) return { kind: "verdict", findings: await main.searchWhole() }
+    // The main search has taken about two seconds.
+    const settings = { isolated: true, maxTotalSteps: 4 * main.result.steps }
+    // A failure that is found late needs time to be repeated.
+    const searched = await main.session.deadline.excluding(() => main.again("main", settings, unlessOff))
+    const failure = failureOf(searched)
+    if (failure !== undefined) {
+      const findings = searched.findings && await repeated(searched.findings, main)
+      return findings ? { kind: "verdict", findings } : { kind: "question", condition: CONDITION, failure }
+    }
+    const { executions, verdict } = searched.findings?.result ?? {}
+    if (verdict === "holds") return { kind: "holdsIfIsolated", executions: executions! }
+    return { kind: "verdict", findings: await main.searchWhole() }
+  },
 }

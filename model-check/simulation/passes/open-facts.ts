@@ -5,53 +5,98 @@
  *
  * @module
  */
-import type { Findings } from "../result/findings.ts"
-import { Failures } from "../scheduling/failures.ts"
+import { SLOW_CALL } from "../execution/near-timers.ts"
+import type { Outcome } from "../result/outcome.ts"
+import type { OpenOption } from "../scheduling/facts.ts"
 import { parseToken } from "../search/replay-token.ts"
-import { type Main, type Pass, type Searched, withUnfinished } from "./pass.ts"
+import { searchSlowCalls } from "../search/slow-calls.ts"
+import { failureOf, type Main, mayAsk, type Pass, type Searched, shareOf } from "./pass.ts"
 import { near } from "./stale-tokens.ts"
 
-/** What a pass with a strict value asks if it fails. */
-export interface Question {
-  /** Names the pass, in case it ends with an error. */
-  readonly title: string
-  /** Completes "the verdict depends on whether", and shows the lines that declare each value. */
-  readonly condition: string
-  /** The steps in which the failure is sought under the lenient value. */
-  readonly maxTotalSteps: number
-}
-
-/** The lines that show how a search has failed, if it has. It may have ended before it could repeat its violation. */
-export const failureOf = ({ findings, progress }: Searched): ReadonlyArray<string> | undefined => {
-  const { schedule = [], reason, violation } = findings?.result ?? {}
-  const seen = findings ? violation ?? findings.excused : progress.session.fixture.part(Failures).violation
-  if (seen !== undefined) return [...schedule, seen.message]
-  return findings?.isSuspect ? [reason!] : undefined
-}
-
-/** Leaves the verdict open, because a schedule fails under a condition. */
-export const withQuestion = (first: Findings, condition: string, failure: ReadonlyArray<string>): Findings => {
-  const { replay: _, ...result } = first.result
-  const reason = `the verdict depends on whether ${condition}`
-  const report = [`incomplete: ${reason}.`, "If so, this schedule fails:", ...failure].join("\n")
-  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isSuspect: true }
-}
-
-/** Whether a test could accept the findings of the main pass. A kit has open facts of its own. */
-export const mayAsk = ({ isSuspect, passed, session }: Main): boolean =>
-  !isSuspect && passed > 0 && !session.assumptions.isOfKit
-
-/** A failure of the pass leaves the verdict open, and the result asks for the fact. */
-export const asQuestion = (questionOf: (main: Main) => Question): Pass["failure"] => async (first, search, main) => {
-  const searched = await search()
-  const { condition, maxTotalSteps, title } = questionOf(main)
+/**
+ * The outcome of a search with a strict value.
+ *
+ * @param title - names the pass, in case it has ended with an error.
+ * @param condition - completes "the verdict depends on whether", and shows the lines that declare each value.
+ */
+const asQuestion = async (main: Main, searched: Searched, title: string, condition: string): Promise<Outcome> => {
   const { replay, violation } = searched.findings?.result ?? {}
   // That pass has tried other schedules than the main one, so it may have found a bug that the fact has no part in.
-  if (violation !== undefined && replay !== undefined && first.result.verdict !== "holds") {
-    const { findings: lenient } = await main.again("main", { maxTotalSteps }, near(parseToken(replay)))
-    if (lenient?.result.violation !== undefined) return lenient
+  if (violation !== undefined && replay !== undefined && main.result.verdict !== "holds") {
+    const { findings } = await main.again("main", { maxTotalSteps: shareOf(main, 1_000) }, near(parseToken(replay)))
+    if (findings?.result.violation !== undefined) return { kind: "verdict", findings }
   }
   const failure = failureOf(searched)
-  if (failure === undefined) return searched.findings ? first : withUnfinished(first, title, searched.error)
-  return withQuestion(first, condition, failure)
+  if (failure !== undefined) return { kind: "question", condition, failure }
+  return searched.findings ? { kind: "nothingFound" } : { kind: "unfinished", title, error: searched.error }
+}
+
+/** A pass with the strict value of an option that the scenario omits, if the main one has relied on the lenient value. */
+const strict = (name: OpenOption, value: string, condition: (remotes: string) => string): Pass => ({
+  applies: (main) => mayAsk(main) && main.session.assumptions.openFacts.has(name),
+  run: async (main) => {
+    const { assumptions, settings } = main.session
+    // A shared pool depends on the order of all steps.
+    const isolated = settings.isolated && name !== "sharedPool"
+    const searched = await main.again(name, { maxTotalSteps: shareOf(main, 1_000), isolated })
+    const remotes = [...assumptions.openFacts.get(name)!].join(" or ")
+    return asQuestion(main, searched, `The search with ${value} for ${remotes}`, condition(remotes))
+  },
+})
+
+/** One pass for each option that a scenario may leave open. */
+export const openOptions: ReadonlyArray<Pass> = [
+  strict(
+    "ordered",
+    "{ ordered: false }",
+    (name) =>
+      `a call of ${name} can overtake an earlier one of its process, as in a pool. If so, give its world.remote ` +
+      "{ ordered: false }, and otherwise { ordered: true }",
+  ),
+  strict(
+    "sharedPool",
+    "{ shared: true }",
+    (name) =>
+      `the processes share the pool of ${name}, as the requests of one program do. If so, give world.postgres ` +
+      "{ shared: true }, and otherwise { shared: false }",
+  ),
+  strict(
+    "sharedClient",
+    "{ shared: true }",
+    (name) =>
+      `the processes share one connection to ${name}, and so one WATCH. If so, give world.redis { shared: true }, and ` +
+      "otherwise { shared: false }",
+  ),
+  strict(
+    "resend",
+    "{ resend: true }",
+    (name) =>
+      `ioredis sends a command to ${name} again after a lost message, as its options say. If so, give world.redis ` +
+      "{ resend: true }, and otherwise { resend: false }",
+  ),
+]
+
+/** A test that has a `maxDelay` for its pauses has said that nothing takes longer. */
+const latencyOf = ({ session }: Main): number => Math.min(SLOW_CALL, session.settings.faults.maxDelay)
+
+/** `maxDelay` also limits pauses, so a test that has them must keep its own. */
+const answersOf = (main: Main): string =>
+  main.session.settings.faults.pause > 0
+    ? "add late: 1 to your faults, and otherwise late: 0"
+    : `add the option { faults: { late: 1, maxDelay: ${latencyOf(main)} } }, and otherwise { faults: { late: 0 } }`
+
+/** One call outlasts a timer, if the test says nothing about `late`. Kits and swarm searches choose their own delays. */
+export const slowCalls: Pass = {
+  applies: (main) => {
+    const { assumptions, settings: { faults, search, statesLate } } = main.session
+    return mayAsk(main) && !statesLate && faults.late === 0 && search !== "swarm" && assumptions.nearTimers.hasOverlap
+  },
+  run: async (main) => {
+    const maxDelay = latencyOf(main)
+    const faults = { ...main.session.settings.faults, late: 1, maxDelay }
+    const settings = { faults, prolongsDelays: false, maxTotalSteps: shareOf(main, 2_000), isolated: false }
+    const searched = await main.again("slowCalls", settings, searchSlowCalls)
+    const condition = `a call can take up to ${maxDelay} ms, so that a timer fires meanwhile. If so, ${answersOf(main)}`
+    return asQuestion(main, searched, "The search with slow calls", condition)
+  },
 }

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Findings, findingsOfReplay } from "../result/findings.ts"
+import { findingsOfReplay } from "../result/findings.ts"
+import type { Findings } from "../result/result.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
 import type { Progress } from "../search/progress.ts"
 import { type Replay, tokenOf } from "../search/replay-token.ts"

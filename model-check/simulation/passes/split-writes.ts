@@ -11,14 +11,15 @@
  *
  * @module
  */
-import { counted } from "../../report/text/count.ts"
-import type { SimulatedViolation } from "../base/ending.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
 import type { SplitWrites } from "../base/split-writes.ts"
-import type { Findings } from "../result/findings.ts"
+import { firstLineOf, type Outcome, withResult } from "../result/outcome.ts"
+import type { Findings, Note } from "../result/result.ts"
+import type { PassName } from "../scheduling/facts.ts"
 import { Failures } from "../scheduling/failures.ts"
-import { firstLineOf, type Main, type Pass, type Searched, withUnfinished, withWarnings } from "./pass.ts"
+import { searchSlowCommits } from "../search/slow-commits.ts"
+import { type Main, type Pass, type Prelude, type Searched, shareOf } from "./pass.ts"
 
 const LEFTOVERS = "Now the first schedule fails too, so the scenario leaves data behind. Reset that data in the setup."
 
@@ -28,8 +29,8 @@ const CAUGHT = new Set<SimulationWarning["kind"]>(["caughtAssertion", "programmi
 const failed = (error: unknown): Partial<Searched> => ({ error })
 
 /** Why the second search does not run, if so. */
-export const whySkipped = ({ result: { executions, verdict }, session }: Main): SplitWrites["skipped"] => {
-  const { hasBatches, hasLoneWrites, hasOverlaps } = session.fixture.knowledge.facts
+const whySkipped = ({ facts, result: { executions, verdict }, session }: Main): SplitWrites["skipped"] => {
+  const { hasBatches, hasLoneWrites, hasOverlaps } = facts
   if (!hasLoneWrites && !hasBatches) return "noWrites"
   if (verdict === "holds" && !hasOverlaps) return "noOverlap"
   if (executions < 2) return "oneExecution"
@@ -42,53 +43,68 @@ const showsLeftovers = ({ error, findings }: Partial<Searched>): boolean =>
     ? findings.result.violation !== undefined
     : !(error instanceof SimulationError) || error.reason === "unrepeatable"
 
-const withPass = (first: Findings, second: Findings, title: string, splitWrites: SplitWrites): Findings => {
-  const { result, result: { report, warnings: known = [] } } = first
-  const { warnings = [] } = second.result
-  const line = `${title} has passed ${counted(second.passed, "execution")}.`
+const notesOf = (main: Main, { passed, result: { warnings = [] } }: Findings, title: string): ReadonlyArray<Note> => {
   const isNew = ({ kind, target }: SimulationWarning): boolean =>
-    CAUGHT.has(kind) && !known.some((one) => one.kind === kind && one.target === target)
-  const passed = { ...first, result: { ...result, report: `${report}\n${line}`, splitWrites } }
-  return withWarnings(passed, warnings.filter(isNew))
-}
-
-const withError = (first: Findings, title: string, executions: number, error: unknown): Findings =>
-  withUnfinished({ ...first, result: { ...first.result, splitWrites: { executions, error } } }, title, error)
-
-/** The findings if an error has kept the second search from confirming a violation. */
-const withUnconfirmed = (first: Findings, { message }: SimulatedViolation, cause: string): Findings => {
-  const reason = `an execution of the second search had a violation that could not be repeated: ${message}`
-  const report = `incomplete: ${reason}\n${cause}`
-  const { replay: _, ...result } = first.result
-  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isSuspect: true }
+    CAUGHT.has(kind) && !main.result.warnings?.some((one) => one.kind === kind && one.target === target)
+  return [{ kind: "passed", title, executions: passed }, ...warnings.filter(isNew)]
 }
 
 /** A failure of the pass is a violation, unless the scenario has only run out of data. */
-export const asViolation =
-  (title: string): Pass["failure"] => async (first, search, { again, session: { fixture } }) => {
-    const { result } = first
-    const { error, findings, progress } = await search().catch(failed)
-    const executions = (result.splitWrites?.executions ?? 0) + (progress?.executions ?? 0)
-    const violation = findings ? findings.result.violation : fixture.part(Failures).violation
-    // A kit throws this if it cannot check its subject.
-    if (violation?.error instanceof SimulationError) return withError(first, title, executions, violation.error)
-    if (findings && !violation && (!findings.isSuspect || first.isSuspect)) {
-      return withPass(first, findings, title, { ...result.splitWrites, executions })
-    }
-    if (!findings && !violation) return withError(first, title, executions, error)
-    // A stock that no setup refills may have lasted just for the first search. But a race may leave data behind too.
-    const hasLeftovers = violation && showsLeftovers(await again("main", { maxExecutions: 1 }).catch(failed))
-    const failure = hasLeftovers
-      ? withUnconfirmed(first, violation, LEFTOVERS)
-      : findings ?? withUnconfirmed(first, violation!, `That search has ended with an error: ${firstLineOf(error)}`)
-    const counts = { executions: result.executions, steps: result.steps, cut: result.cut, faults: result.faults }
-    const splitWrites = { executions, ...findings === undefined && { error } }
-    return { ...failure, result: { ...failure.result, ...counts, splitWrites } }
+const outcomeOf = async (
+  main: Main,
+  { error, findings, progress }: Partial<Searched>,
+  title: string,
+): Promise<Outcome> => {
+  const { result, session: { fixture } } = main
+  const executions = (result.splitWrites?.executions ?? 0) + (progress?.executions ?? 0)
+  const unfinished = (error: unknown): Outcome => ({
+    kind: "unfinished",
+    title,
+    error,
+    splitWrites: { executions, error },
+  })
+  const violation = findings ? findings.result.violation : fixture.part(Failures).violation
+  // A kit throws this if it cannot check its subject.
+  if (violation?.error instanceof SimulationError) return unfinished(violation.error)
+  // A stock that no setup refills may have lasted just for the first search. But a race may leave data behind too.
+  const hasLeftovers = violation && showsLeftovers(await main.again("main", { maxExecutions: 1 }).catch(failed))
+  if (violation && (hasLeftovers || !findings)) {
+    const cause = hasLeftovers ? LEFTOVERS : `That search has ended with an error: ${firstLineOf(error)}`
+    return { kind: "unconfirmed", violation, cause, splitWrites: { executions, ...!findings && { error } } }
   }
+  if (!findings) return unfinished(error)
+  if (violation || (findings.isSuspect && !main.isSuspect)) {
+    const counts = { executions: result.executions, steps: result.steps, cut: result.cut, faults: result.faults }
+    return { kind: "verdict", findings: withResult(findings, counts), splitWrites: { executions } }
+  }
+  const splitWrites = { ...result.splitWrites, executions }
+  return { kind: "nothingFound", notes: notesOf(main, findings, title), splitWrites }
+}
+
+/** A pass that splits the statements of PostgreSQL, if the main one has seen such writes. */
+const splitting = (name: PassName, writes: "hasLoneWrites" | "hasBatches", sought: string): Pass => ({
+  applies: (main) => main.facts[writes] === true && whySkipped(main) === undefined,
+  run: async (main) => {
+    // A complete search may be tiny, above all with the reduction.
+    const hasFloor = main.result.verdict === "holds" && !main.isOneOfMany
+    // The floor is twice what a race of three processes has needed. The reduction does not know what a commit depends on.
+    const settings = { maxExecutions: 50, maxTotalSteps: shareOf(main, hasFloor ? 250 : 0), isolated: false }
+    // An execution of a swarm search needs a sample.
+    const prelude: Prelude = async (progress) =>
+      main.session.settings.search === "swarm" ? undefined : searchSlowCommits(progress, hasFloor)
+    return outcomeOf(main, await main.again(name, settings, prelude).catch(failed), `The second search, for ${sought},`)
+  },
+})
 
 /** Says in the result why the second search does not run, if PostgreSQL has had a statement. */
-export const withSkipped = (first: Findings, main: Main): Findings => {
-  const skipped = whySkipped(main)
-  if (skipped === undefined || main.session.fixture.knowledge.facts.hasLoneWrites === undefined) return first
-  return { ...first, result: { ...first.result, splitWrites: { executions: 0, skipped } } }
+const skipping: Pass = {
+  applies: (main) => main.facts.hasLoneWrites !== undefined && whySkipped(main) !== undefined,
+  run: async (main) => ({ kind: "nothingFound", splitWrites: { executions: 0, skipped: whySkipped(main)! } }),
 }
+
+/** The parts of the second search. */
+export const secondSearch: ReadonlyArray<Pass> = [
+  skipping,
+  splitting("splitWrites", "hasLoneWrites", "races within one statement"),
+  splitting("pausedBatches", "hasBatches", "deadlocks of batches"),
+]

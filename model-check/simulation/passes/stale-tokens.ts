@@ -11,7 +11,8 @@
 import { SimulationError } from "../base/simulation-error.ts"
 import { currentExecution, type Execution, type Session } from "../execution/execution.ts"
 import { TimeIsUnstated } from "../execution/unstated-time.ts"
-import type { Findings } from "../result/findings.ts"
+import { withNotes } from "../result/outcome.ts"
+import type { Findings } from "../result/result.ts"
 import type { Facts } from "../scheduling/facts.ts"
 import { type FaultModel, FAULTS, hasGlobalFaults } from "../scheduling/options.ts"
 import { type Period, SHORT } from "../scheduling/periods.ts"
@@ -19,7 +20,7 @@ import { EPOCH } from "../scheduling/timeline.ts"
 import type { Guess, Replay } from "../search/replay-token.ts"
 import { following, type Schedule } from "../search/schedule.ts"
 import { searchSample } from "../search/swarm.ts"
-import { type Prelude, withWarnings } from "./pass.ts"
+import type { Prelude } from "./pass.ts"
 
 /** A replay, or a search if there is no token. */
 export interface Opening extends Pick<Session, "scenario" | "settings" | "sought"> {
@@ -103,7 +104,7 @@ const withAdded = (recorded: Faults, given: Faults): Faults => ({
 })
 
 const withNote = (findings: Findings, advice = ""): Findings =>
-  withWarnings(findings, [{ kind: "staleToken", message: SEARCHED + advice }])
+  withNotes(findings, [{ kind: "staleToken", message: SEARCHED + advice }])
 
 /** Searches for the time that a guess implies, unless the scenario states its own by now. */
 const searchFor = async (guess: Guess, { facts }: Replay, search: Opening, open: Open): Promise<Findings> => {
