@@ -10,11 +10,14 @@ export class Deadline {
   #end: number
   /** Present while its clock is stopped. */
   #stoppedAt: number | undefined
+  #spare: Deadline | undefined
+  readonly #seconds: number
   readonly #signal: AbortSignal | undefined
 
   /** @param signal - ends the time early. */
   constructor(seconds: number, signal?: AbortSignal) {
     this.#end = realTime() + seconds * 1_000
+    this.#seconds = seconds
     this.#signal = signal
   }
 
@@ -31,11 +34,13 @@ export class Deadline {
     return this.#end - (this.#stoppedAt ?? realTime())
   }
 
-  /** A deadline with the same remaining time, whose clock runs only in {@link runningDuring}. */
-  stoppedCopy(): Deadline {
-    const copy = new Deadline(this.remaining / 1_000, this.#signal)
-    copy.#stoppedAt = realTime()
-    return copy
+  /** As much time again, for all searches with long delays together. Its clock runs only in {@link runningDuring}. */
+  get spare(): Deadline {
+    if (this.#spare === undefined) {
+      this.#spare = new Deadline(this.#seconds, this.#signal)
+      this.#spare.#stoppedAt = realTime()
+    }
+    return this.#spare
   }
 
   runningDuring<A>(work: () => Promise<A>): Promise<A> {
@@ -64,7 +69,7 @@ export class Deadline {
     return () => void (this.#end = realTime() + remaining)
   }
 
-  /** Waits for something that is no part of the search, such as a database or another search. */
+  /** Waits for something that is no part of the search, such as a database. */
   excluding<A>(wait: () => Promise<A>): Promise<A> {
     const giveBack = this.lend()
     return wait().finally(giveBack)

@@ -33,15 +33,14 @@ const repeated = async ({ result }: Findings, main: Main): Promise<Findings | un
 const unlessOff: Prelude = async ({ facts }) =>
   isObstacle(facts.sharing) ? { limit: "the reduction is off" } : undefined
 
-/** A failure of the trial is a violation, and its `holds` is only a question. Otherwise the main search runs whole. */
+/** A failure of the trial is a violation, and its `holds` is only a question. Otherwise the main search continues. */
 export const isolation: Pass = {
-  applies: ({ progress }) => progress.hasGivenUp,
+  applies: ({ progress }) => progress.resume !== undefined,
   run: async (main) => {
-    if (!mayAsk(main)) return { kind: "verdict", findings: await main.searchWhole() }
+    if (!mayAsk(main)) return { kind: "verdict", findings: await main.resume() }
     // The main search has taken about two seconds.
     const settings = { isolated: true, maxTotalSteps: 4 * main.result.steps }
-    // A failure that is found late needs time to be repeated.
-    const searched = await main.session.deadline.excluding(() => main.again("main", settings, unlessOff))
+    const searched = await main.again("main", settings, unlessOff)
     const failure = failureOf(searched)
     if (failure !== undefined) {
       const findings = searched.findings && await repeated(searched.findings, main)
@@ -49,6 +48,6 @@ export const isolation: Pass = {
     }
     const { executions, verdict } = searched.findings?.result ?? {}
     if (verdict === "holds") return { kind: "holdsIfIsolated", executions: executions! }
-    return { kind: "verdict", findings: await main.searchWhole() }
+    return { kind: "verdict", findings: await main.resume() }
   },
 }

@@ -20,7 +20,7 @@ const BUDGET = { factor: 4, share: 1 / 4, floor: 2_000 }
 
 /** Starts the search with long delays. */
 export const longDelays: StartSideSearch = (main) => {
-  const deadline = main.session.deadline.stoppedCopy()
+  const deadline = main.session.deadline.spare
   /** The time in which no further execution starts. A confirmation that ran out of time would cost the verdict. */
   const reserve = deadline.remaining / 2
   const progress = new Progress({ ...main.session, deadline }, "skipped")

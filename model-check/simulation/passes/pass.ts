@@ -24,8 +24,8 @@ export interface Main extends Findings {
   readonly isOneOfMany: boolean
   /** Searches with other settings. The fact `pass` tells the executions which rules they follow. */
   readonly again: (pass: PassName, change: Partial<Settings>, prelude?: Prelude) => Promise<Searched>
-  /** Runs the whole of a main search that has stopped early, with all its time. */
-  readonly searchWhole: () => Promise<Findings>
+  /** Continues a main search that has paused. */
+  readonly resume: () => Promise<Findings>
 }
 
 /** Runs some schedules before a search. It returns nothing if that search is to follow. */

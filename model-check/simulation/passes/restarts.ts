@@ -51,7 +51,9 @@ const withEarlierFailures = async (progress: Progress, end: SearchEnd): Promise<
 }
 
 const searched = async (progress: Progress, { prelude, settings, sideSearches }: Search): Promise<Findings> => {
-  const end = await prelude?.(progress) ?? await SEARCHES[settings.search](progress, sideSearches)
+  const { resume } = progress
+  progress.resume = undefined
+  const end = await (resume ?? prelude)?.(progress) ?? await SEARCHES[settings.search](progress, sideSearches)
   return findingsOfSearch(progress, await withEarlierFailures(progress, end))
 }
 
@@ -81,14 +83,13 @@ const restartsAfter = async (fixture: Fixture, ended: Attempt, replay?: Replay):
   return knowledge.takeRestarts()
 }
 
-/** Makes attempts until one calls for no restart. */
-export const withRestarts = async (search: Search, replay?: Replay): Promise<Searched> => {
+/**
+ * Makes attempts until one calls for no restart.
+ *
+ * @param progress - that of a search which the first attempt continues.
+ */
+const attempts = async (search: Search, replay?: Replay, progress?: Progress): Promise<Searched> => {
   const { deadline, fixture, fixture: { knowledge, timeline }, settings } = search
-  // The searches of a kit share the other facts.
-  knowledge.learn({ sharing: "separate", ...replay?.facts })
-  if (hasGlobalFaults(settings.faults)) knowledge.learn({ sharing: "global" })
-  if (replay !== undefined) timeline.renew()
-  let progress: Progress | undefined
   /** A replay that passes on its recorded date need not fit at the present. */
   let onRecordedDate: Findings | undefined
   const failures = fixture.part(Failures)
@@ -123,5 +124,29 @@ export const withRestarts = async (search: Search, replay?: Replay): Promise<Sea
       if (discards !== "order") progress = undefined
     }
     if (restarts.some(({ discards }) => discards === "timers")) timeline.renew()
+  }
+}
+
+/** Runs a search or a replay from its start. */
+export const withRestarts = (search: Search, replay?: Replay): Promise<Searched> => {
+  const { knowledge, timeline } = search.fixture
+  // The searches of a kit share the other facts.
+  knowledge.learn({ sharing: "separate", ...replay?.facts })
+  if (hasGlobalFaults(search.settings.faults)) knowledge.learn({ sharing: "global" })
+  if (replay !== undefined) timeline.renew()
+  return attempts(search, replay)
+}
+
+/** Saves the state that other searches overwrite, and returns a function that continues a search that has just paused. */
+export const resumable = (search: Search, progress: Progress): () => Promise<Searched> => {
+  const { knowledge, timeline } = search.fixture
+  const { fakes, sharing } = knowledge.facts
+  const { generation, lateReading } = timeline
+  return () => {
+    // With another start of the clock, the schedules so far may no longer exist.
+    if (timeline.generation !== generation) return withRestarts(search)
+    knowledge.learn({ fakes, sharing })
+    timeline.lateReading = lateReading
+    return attempts(search, undefined, progress)
   }
 }

@@ -73,7 +73,8 @@ const shortcutLines = ({ facts, progress }: Findings): Lines => {
   const { executions, session: { assumptions, settings } } = progress
   const isSlow = facts.origin !== "serverless" && executions >= MANY_EXECUTIONS
   const mayReduce = settings.mayGiveUp && !isObstacle(facts.sharing) && assumptions.undeclaredHandlers.length === 0
-  return isSlow && mayReduce ? [REDUCTION] : []
+  // A search that has paused has tried the reduction in vain.
+  return isSlow && mayReduce && !progress.hasPaused ? [REDUCTION] : []
 }
 
 /** The coverage of an incomplete search, with advice on how to complete it. */

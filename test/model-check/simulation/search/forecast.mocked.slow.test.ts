@@ -1,5 +1,6 @@
-import { expect, it, vi } from "vitest"
-import { simulate } from "../../../../model-check/simulation/index.ts"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { simulate, type SimulationOptions, type World } from "../../../../model-check/simulation/index.ts"
+import { Forecast } from "../../../../model-check/simulation/search/forecast.ts"
 
 const clocks = vi.hoisted(() => ({ cpu: 0, real: 0 }))
 
@@ -50,4 +51,51 @@ it("finishes a search whose simplest schedules are its longest", async () => {
     }
   })
   expect(result).toMatchObject({ verdict: "holds", executions: 492 })
+})
+
+describe("a search that has tried isolated in vain", () => {
+  /** Each execution takes 100 ms. The order of all calls matters, so the reduction cannot finish either. */
+  const writing = (world: World): () => void => {
+    const db = world.remote("db", { write: async () => {} })
+    for (const name of "abc") world.process(name, () => db.write().then(() => db.write()).then(() => db.write()))
+    return () => {
+      clocks.cpu += 100
+      clocks.real += 100
+    }
+  }
+
+  it("ends at maxSeconds, with the coverage that it had", async () => {
+    const maxSeconds = 60
+    const start = clocks.real
+    const { bound, executions, reason } = await simulate(writing, { maxSeconds })
+    expect(clocks.real - start).toBe(maxSeconds * 1_000)
+    expect([bound, reason]).toEqual([2, `the limit of ${maxSeconds} s was reached (maxSeconds)`])
+    // The trial has had the others.
+    expect(executions).toBeLessThan(maxSeconds * 10 / 2)
+  })
+
+  it("continues where it has paused, with the scheduling points that it had found", async () => {
+    const forecast = vi.spyOn(Forecast.prototype, "schedules", "get").mockReturnValue(1e12)
+    onTestFinished(() => forecast.mockRestore())
+    const counting = async (options: SimulationOptions) => {
+      let setups = 0
+      const result = await simulate((world) => {
+        setups++
+        const db = world.remote("db", { write: () => new Promise((resolve) => setImmediate(resolve)) })
+        // The reduction rejects this promise in its first execution.
+        const { promise, resolve } = Promise.withResolvers<void>()
+        world.process("waiter", () => promise.then(() => db.write()))
+        world.process("waker", () => db.write().then(() => resolve()).then(() => db.write()))
+        return () => {
+          clocks.cpu += 1_000
+          clocks.real += 1
+        }
+      }, options)
+      return { result, setups }
+    }
+    const whole = await counting({ isolated: false })
+    const paused = await counting({})
+    expect(paused.result).toEqual(whole.result)
+    expect(paused.setups).toBe(whole.setups + 1)
+  })
 })
