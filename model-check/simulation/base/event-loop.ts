@@ -10,12 +10,13 @@ import timers from "node:timers"
 
 // Captured now: a test may install fake timers later.
 const { clearTimeout, setImmediate, setTimeout } = timers
-const hrtime = process.hrtime.bigint
+// Unlike a saved `process.hrtime`, this is real for actors too.
+const { uptime } = process
 
 const BATCH = 64
 
 /** Real milliseconds since an arbitrary instant. */
-export const realTime = (): number => Number(hrtime()) / 1e6
+export const realTime = (): number => uptime() * 1_000
 
 /** The milliseconds for which this thread has used a processor. */
 export const cpuTime = (): number => {

@@ -7,7 +7,9 @@
 import { runInThisContext } from "node:vm"
 
 const main: typeof globalThis = runInThisContext("globalThis")
-const isSandboxed = main !== globalThis
+
+/** Whether the test has globals of its own. */
+export const isSandboxed = main !== globalThis
 
 /** Gives a compiled function the globals of the test. */
 export const contextExtensions: Array<object> = isSandboxed ? [globalThis] : []

@@ -54,6 +54,10 @@ describe.each<[string, Framework]>([
     },
   )
 
+  it("is no pass if it comes from a TypeError of the engine", async () => {
+    expect(await resultOf(framework, () => Object(null).row.price)).toMatchObject({ verdict: "incomplete" })
+  })
+
   it("passes if it comes from an ordinary error", async () => {
     expect(await resultOf(framework, () => JSON.parse("{"))).toMatchObject({ verdict: "holds" })
   })
@@ -63,5 +67,6 @@ it("lets an error handler answer node:assert with 422, but not an expectation", 
   const validating: Framework = (route) =>
     plainExpress(route).use((_: unknown, __: unknown, response: any, ___: unknown) => response.sendStatus(422))
   expect(await resultOf(validating, () => assert.fail("bad input"))).toMatchObject({ verdict: "holds" })
+  expect(await resultOf(validating, () => Object(null).user.name)).toMatchObject({ verdict: "holds" })
   expect(await resultOf(validating, () => jestExpect(1).toBe(2))).toMatchObject({ verdict: "incomplete" })
 })

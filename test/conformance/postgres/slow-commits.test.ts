@@ -188,9 +188,10 @@ describe("a failure of the second search is no pass", () => {
   })
 
   it("and one that the code catches is a warning", async () => {
+    const validate = (): void => assert.ok(!isSplit())
     const catching: Scenario = async (world) => {
       await sending(APPEND)(world)
-      world.process("c", () => Promise.resolve().then(() => assert.ok(!isSplit())).catch(() => {}))
+      world.process("c", () => Promise.resolve().then(validate).catch(() => {}))
     }
     expect((await simulate(catching, SHORT)).warnings).toMatchObject([{ kind: "caughtAssertion" }])
   })

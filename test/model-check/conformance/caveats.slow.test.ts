@@ -41,10 +41,18 @@ it("a ReferenceError is not hidden by an earlier TypeError", async () => {
   expect(property).toBe("noUncaughtError")
 })
 
-it("a TypeError is a warning, which a passing assertion prints", async () => {
+it.each([
+  ["a TypeError of the engine", () => Object(null).info("taken"), /but a method fails with a TypeError of the engine/],
+  ["an expectation", () => expect("taken").toBe("free"), /but an expectation of the test fails[^]*AssertionError/],
+])("%s is no way to refuse", async (_, onRefusal, report) => {
+  expect(await checkLock(lock(onRefusal), QUICK))
+    .toMatchObject({ verdict: "incomplete", isSuspect: true, report: expect.stringMatching(report) })
+})
+
+it("a program's own TypeError is a warning, which a passing assertion prints", async () => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {})
   onTestFinished(() => emitWarning.mockRestore())
-  const { report, warnings } = await assertLock(lock(() => Object(null).info("taken")), QUICK)
+  const { report, warnings } = await assertLock(lock(() => Promise.reject(new TypeError("taken"))), QUICK)
   expect(warnings).toMatchObject([{ kind: "programmingError", error: expect.any(TypeError) }])
   expect(report).toContain(`warning: ${warnings![0].message}`)
   expect(emitWarning.mock.calls).toEqual([[warnings![0].message, "SimulationWarning"]])

@@ -58,6 +58,69 @@ describe("an expectation that fails", () => {
   })
 })
 
+const takeOrFail = async (take: Take): Promise<void> => assert(await take(), "sold out")
+
+describe("an assertion of Node that a process catches", () => {
+  it("is no pass if it is written in the scenario", async () => {
+    const scenario: Scenario = async (world) => {
+      let tickets = 1
+      const take = world.remote("db", async () => tickets-- > 0)
+      const buy = async (): Promise<void> => assert(await take())
+      await Promise.resolve()
+      for (const name of ["a", "b"]) world.process(name, () => Promise.allSettled([buy()]))
+    }
+    expect(await lenientOutcome(scenario))
+      .toMatch(/^incomplete: .*out of the scenario[^]*b throws at test.*open-failures.test.ts:\d+: AssertionError/)
+  })
+
+  it("is only a warning if it stands elsewhere in the test's file", async () => {
+    expect(await simulate(competing((take) => takeOrFail(take).catch(ignore))))
+      .toMatchObject({ verdict: "holds", warnings: [{ kind: "caughtAssertion" }, { kind: "caughtAssertion" }] })
+  })
+})
+
+describe("a TypeError", () => {
+  /** The second request fails. */
+  const failing = (fail: () => unknown): Scenario => (world) => {
+    let requests = 0
+    world.fetch(async () => (requests++ > 0 && await fail(), new Response()), { origin: "http://shop.test" })
+    world.fetch(() => Response.error(), { origin: "http://down.test", reliable: true })
+    world.process("a", () => fetch("http://shop.test").then(() => fetch("http://shop.test")))
+  }
+
+  it("of the engine is no pass if it becomes the status 500", async () => {
+    expect(await lenientOutcome(failing(() => Object(null).row.price)))
+      .toMatch(/^incomplete: .*TypeError of the engine[^]*GET .* throws at test.*Cannot read properties/)
+  })
+
+  it.each([
+    ["the application", () => Promise.reject(new TypeError("the price must be a number"))],
+    ["fetch", () => fetch("http://down.test")],
+  ])("of %s passes", async (_, fail) => {
+    expect(await lenientOutcome(failing(fail))).toBe("passes")
+  })
+
+  it("of the engine is no pass if the caller of a remote catches it", async () => {
+    const scenario: Scenario = (world) => {
+      const rows = [{ price: 1 }]
+      const take = world.remote("db", async () => rows.pop()!.price)
+      for (const name of ["a", "b"]) world.process(name, () => take().catch(ignore))
+    }
+    expect(await lenientOutcome(scenario)).toMatch(/^incomplete: .*TypeError of the engine/)
+  })
+})
+
+it.each([[true, "violated"], [false, "holds"]])(
+  "judges a process that returns false only if it is a probe: %s",
+  async (probe, verdict) => {
+    const scenario: Scenario = (world) => {
+      const isFree = world.remote("db", async () => false)
+      world.process("a", () => isFree(), { probe })
+    }
+    expect(await simulate(scenario)).toMatchObject({ verdict })
+  },
+)
+
 describe("an assertion that a server turns into a status", () => {
   const selling = (status: number, options?: FetchOptions): Scenario => (world) => {
     let tickets = 1

@@ -147,7 +147,7 @@ describe("a method that always throws a TypeError", () => {
   }
 
   it("does not pass if its code is broken", async () => {
-    expect(await lenientOutcome(saving(() => Object(0).insert()))).toMatch(/^incomplete.*insert is not a function/)
+    expect(await lenientOutcome(saving(() => Object(0).insert()))).toMatch(/^incomplete[^]*insert is not a function/)
   })
 
   it("passes if it rejects its input", async () => {

@@ -59,7 +59,9 @@ describe("the report", () => {
     ["pauses", sleepers, { faults: { pause: 1 } }],
     ["one round trip", calling(readDisk, [once, once])],
   ])("names no assumption for %s", async (_, scenario, options) => {
-    expect((await simulate(scenario, options)).report).toMatch(/^holds.*\nThe scenario has no final check.*$/)
+    expect((await simulate(scenario, options)).report).toMatch(
+      /^holds.*\nThe scenario has no final check.*(\nNo process has read.*)?$/,
+    )
   })
 })
 

@@ -188,18 +188,29 @@ it("names a handler's real I/O if that makes an execution unrepeatable", async (
   })).rejects.toMatchObject({ reason: "unrepeatable", message: expect.stringContaining("shop does real I/O") })
 })
 
-it("names the clocks that it cannot see, if virtual time has passed", async () => {
-  const { now } = Date
-  const waiting = (milliseconds: number): Scenario => (world) => {
-    const leaseEnd = now() + 3_600_000
-    world.process("a", async () => void (milliseconds > 0 && await sleep(milliseconds)))
-    return () => now() < leaseEnd
-  }
-  const naming = expect.stringContaining("a Date.now that a module saved")
-  expect(await simulate(waiting(7_200_000))).toMatchObject({
-    verdict: "holds",
-    limits: [naming],
-    report: expect.not.stringContaining("Date.now"),
+describe("a clock that was saved before the simulation", () => {
+  const waiting = (milliseconds: number, now: () => number): Scenario => (world) =>
+    world.process("a", async () => {
+      const start = now()
+      if (milliseconds > 0) await sleep(milliseconds)
+      if (now() - start >= 3_600_000) world.fail("lease", "it has expired")
+    })
+  const { hrtime } = process
+  const { bigint } = hrtime
+
+  it.each([
+    ["Date.now", Date.now],
+    ["performance.now", performance.now.bind(performance)],
+    ["process.hrtime", () => hrtime()[0] * 1_000],
+    ["process.hrtime.bigint", () => Number(bigint()) / 1e6],
+  ])("is virtual: %s", async (_, now) => {
+    expect(await simulate(waiting(7_200_000, now))).toMatchObject({ verdict: "violated" })
   })
-  expect(await simulate(waiting(0))).not.toHaveProperty("limits")
+
+  it("is named if it may have been saved before the import", async () => {
+    const unseen = (): number => 0
+    expect((await simulate(waiting(7_200_000, unseen))).report).toMatch(/^holds[^]*If a module saves Date.now/)
+    expect((await simulate(waiting(60_000, Date.now))).report).not.toContain("Date.now")
+    expect((await simulate(waiting(0, unseen))).limits?.join()).not.toContain("Date.now")
+  })
 })
