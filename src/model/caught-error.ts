@@ -21,7 +21,7 @@ export interface CaughtError {
   /**
    * - `programming-error`: a `TypeError`, a `ReferenceError`, a stack overflow, or an invalid return value. It fails a
    *   check, unless the model is {@link expectingFailures};
-   * - `dropped-update`: an operation that is declared read-only returned a changed state, which was discarded;
+   * - `dropped-update`: an operation that is declared read-only returned a changed state, so it failed;
    * - `dropped-input`: a wire of a composed process called an input that its role ignored, so the reply was lost;
    * - `exception`: anything else that was thrown, such as the rejection of an overdraft.
    */

@@ -20,7 +20,7 @@ import type { RaftTiming } from "./timing.ts"
  * @category Raft
  */
 export interface RaftReads {
-  /** Whether an operation is read-only. If it throws, the result is `OperationFailed`. A read's update is dropped. */
+  /** Whether an operation is read-only. If this throws, or a read changes the state, the result is `OperationFailed`. */
   readonly isRead: (operation: any) => boolean
   /**
    * For how many ticks of the leader's clock a majority's confirmation stays valid; at most {@link longestLease}. By

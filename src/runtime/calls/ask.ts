@@ -15,7 +15,8 @@ import type { CallError, ServedNode } from "./serve.ts"
 import { mutexOf, partsOf } from "./served-parts.ts"
 
 /**
- * The object's `apply` has thrown, or has returned something other than JSON. The operation had no effect.
+ * The object's `apply` has thrown, has returned something other than JSON, or has changed the state in an operation that
+ * is declared read-only. The operation had no effect.
  *
  * @category Errors
  */

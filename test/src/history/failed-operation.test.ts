@@ -2,7 +2,6 @@ import * as fc from "fast-check"
 import { runInNewContext } from "node:vm"
 import { describe, expect, it } from "vitest"
 import { tryApply, tryQuery } from "../../../src/history/failed-operation.ts"
-import { capturedWarnings } from "../../support/warnings.ts"
 
 type Apply = (state: any) => readonly [unknown, unknown]
 
@@ -117,10 +116,12 @@ describe.each([["small", 3], ["large", 300]])("on a %s state", (_, size) => {
     expect(result).toMatchObject({ error: expect.stringContaining("the new state is not JSON") })
   })
 
-  it("a declared read that writes in place changes nothing", () => {
-    capturedWarnings()
+  it("a declared read that writes in place fails, and changes nothing", () => {
     const state = stateOf(size)
-    expect(tryQuery({ initial: state, apply: OPERATIONS["assigns"] }, state, null, "isRead", undefined)).toBe(2)
+    expect(tryQuery({ initial: state, apply: OPERATIONS["assigns"] }, state, null, "isRead", undefined)).toEqual({
+      _tag: "OperationFailed",
+      error: expect.stringContaining("changes the state"),
+    })
     expect(state).toEqual(stateOf(size))
   })
 

@@ -140,12 +140,11 @@ it("describes five errors, and lists all", async () => {
 
 describe.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("a read in %s", (service, callback) => {
   it("is listed if it changes the state", async () => {
-    capturedWarnings()
     const { caught } = await reportOf(load({ service, mistake: "counting", isQuery: () => true }), { maxStates: 300 })
     expect(caught).toEqual([{
       kind: "dropped-update",
       callback,
-      error: expect.stringContaining("the change is dropped"),
+      error: expect.stringContaining("so that operation fails"),
     }])
   })
 
@@ -155,8 +154,8 @@ describe.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("a read in %s
         action: "c1.ask",
         state: { state: { c1: { waiting: false } } },
       })
-    const description = expect.stringContaining("instead of OperationFailed")
-    expect(rejection({ isQuery: () => true })).toMatchObject({ corrections: [{ after: "0.6.0", description }] })
+    const description = expect.stringContaining("returns OperationFailed")
+    expect(rejection({ isQuery: () => true })).toMatchObject({ corrections: [{ after: "0.20.0", description }] })
     expect(rejection({})).not.toHaveProperty("corrections")
   })
 

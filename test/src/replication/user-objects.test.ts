@@ -13,7 +13,6 @@ import {
   start,
   Transport,
 } from "../../../src/runtime/index.ts"
-import { capturedWarnings } from "../../support/warnings.ts"
 import { collectedLog } from "../runtime/logged.ts"
 import { pass, simulated } from "../runtime/simulated.ts"
 import { SERVERS, type Service, SERVICES, started, systemOf, timeoutOf } from "./replicated-services.ts"
@@ -98,10 +97,9 @@ describe.each(SERVICES)("%s", (service) => {
 })
 
 it.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("%s survives a mistake in %s", (service, name) => {
-  capturedWarnings()
   const { ask } = started(service, options)
   expect([ask({ op: "readAndStore", depth: 1 }), ask({}), ask({ op: "read" })]).toEqual([
-    "ok",
+    failure(`${name} accepts an operation that changes the state`),
     failure(`${name} threw TypeError`),
     [],
   ])
