@@ -4,7 +4,7 @@
  *
  * Freezing the state would protect no `Map` or `Set`, and code outside strict mode would lose its writes without an
  * error. So the contents of the state are listed before the call, and compared afterwards. That takes time in proportion
- * to the state, so a large one is compared only on some calls of each handler, and only near its root.
+ * to the state, except for the objects and arrays that the program itself has frozen, which are listed only once.
  *
  * @module
  */
@@ -14,11 +14,6 @@ import { contentsOf as hiddenContentsOf } from "../../model/values/contents.ts"
 import { isObject, isPlain } from "../../model/values/plain.ts"
 import { handlerName } from "../../system/process/discarded-commands.ts"
 import type { AnyProcess, Event, LocalState } from "../../system/process/process.ts"
-
-/** The number of values that a call may cost on average. A smaller state is compared on every call. */
-const VALUES_PER_CALL = 1_000
-/** The walk ends after this many values, so that it does not pause the node for long. */
-const MAX_VALUES = 20_000
 
 /** The contents of a container at one time, with its keys, and a function that puts them back. */
 interface Contents {
@@ -72,39 +67,43 @@ const contentsOf = (value: object): Contents | undefined => {
   const keys = dataKeysOf(value)
   if (keys === undefined) return undefined
   // A derived field may be expensive, so no getter is called.
-  const properties = keys.map((key) => [key, Object.getOwnPropertyDescriptor(value, key)!] as const)
-  const values: Array<unknown> = []
-  for (const [key, property] of properties) values.push(key, property.value)
+  const properties = keys.map((key) => Object.getOwnPropertyDescriptor(value, key)!)
+  const values = properties.map((property) => property.value).concat(keys)
   const restore = (): void => {
     for (const key of dataKeysOf(value)!) Reflect.deleteProperty(value, key)
-    for (const [key, property] of properties) Object.defineProperty(value, key, property)
+    keys.forEach((key, at) => Object.defineProperty(value, key, properties[at]))
   }
   return { values, restore }
 }
 
-/** The containers of a state, breadth first, and the number of their values. */
-const containersOf = (state: LocalState): readonly [containers: ReadonlyMap<object, Contents>, size: number] => {
-  const containers = new Map<object, Contents>()
+/** The objects that are frozen at every depth. */
+const constants = new WeakSet<object>()
+
+const isConstant = (value: unknown): boolean => !isObject(value) || constants.has(value)
+
+/** Freezing protects only properties, and not the contents of a `Map`, a `Set`, a `Date` or bytes. */
+const isProtected = (container: object): boolean =>
+  Object.isFrozen(container) && (Array.isArray(container) || isPlain(container))
+
+/** The containers of a state that a handler could change. */
+const containersOf = (state: LocalState): ReadonlyArray<readonly [container: object, contents: Contents]> => {
+  const containers: Array<readonly [object, Contents]> = []
+  const frozen: Array<readonly [object, Contents]> = []
   const reached = new Set<object>([state])
-  let size = 0
   for (const container of reached) {
     const contents = contentsOf(container)
-    if (contents === undefined) {
-      // A `Chunk`, a `HashMap` and the like cannot change, but their elements can.
-      const data = hiddenContentsOf(container)?.data
-      if (isObject(data)) reached.add(data)
-      continue
-    }
-    containers.set(container, contents)
-    size += contents.values.length
-    if (size > MAX_VALUES) break
-    for (const value of contents.values) if (isObject(value)) reached.add(value)
+    // A `Chunk`, a `HashMap` and the like cannot change, but their elements can.
+    const parts = contents?.values ?? [hiddenContentsOf(container)?.data]
+    for (const part of parts) if (!isConstant(part)) reached.add(part as object)
+    if (contents !== undefined) (isProtected(container) ? frozen : containers).push([container, contents])
   }
-  return [containers, size]
+  // In reverse, the parts come before their container. One with a shared part may have to wait for a later call.
+  for (const [container, { values }] of frozen.toReversed()) if (values.every(isConstant)) constants.add(container)
+  return containers
 }
 
 /** Undoes every change in place, and returns whether there was one. */
-const undoChanges = (containers: ReadonlyMap<object, Contents>): boolean => {
+const undoChanges = (containers: ReturnType<typeof containersOf>): boolean => {
   let hasChanged = false
   for (const [container, { restore, values }] of containers) {
     const current = contentsOf(container)?.values
@@ -127,16 +126,8 @@ export type MutationGuard = <A>(state: LocalState, event: Event, call: () => A) 
 /** The guard of a process. A shipped process needs none, since its suite has checked it. */
 export const mutationGuard = (name: string, process: AnyProcess): MutationGuard => {
   if (isShipped(process)) return (_state, _event, call) => call()
-  /** Per handler, the number of calls that pass unchecked, to make up for the cost of the last comparison. */
-  const unchecked = new Map<string, number>()
   return (state, event, call) => {
-    const handler = handlerName(event)
-    const left = unchecked.get(handler) ?? 0
-    if (left > 0) {
-      unchecked.set(handler, left - 1)
-      return call()
-    }
-    const [containers, size] = containersOf(state)
+    const containers = containersOf(state)
     let reaction: ReturnType<typeof call>
     try {
       reaction = call()
@@ -146,11 +137,10 @@ export const mutationGuard = (name: string, process: AnyProcess): MutationGuard 
     }
     if (undoChanges(containers)) {
       throw invalid(
-        `the handler ${handler} of ${name} changes its state in place, which the log would miss; ` +
+        `the handler ${handlerName(event)} of ${name} changes its state in place, which the log would miss; ` +
           "pass a changed copy to next, such as { ...state, items: [...state.items, item] }",
       )
     }
-    unchecked.set(handler, Math.floor(size / VALUES_PER_CALL))
     return reaction
   }
 }

@@ -1,6 +1,7 @@
 import { Chunk, Effect, HashMap, Option, Result, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { machine, named, system, unordered } from "../../../src/index.ts"
+import { mutationGuard } from "../../../src/runtime/instances/mutation-guard.ts"
 import { collectedLog } from "./logged.ts"
 import { running, simulated, until } from "./simulated.ts"
 
@@ -112,11 +113,40 @@ describe("a handler that changes its state in place", () => {
     return simulated(Effect.provide(program, layer))
   })
 
-  it("is rejected on a large state too, whatever other handlers have run", () =>
+  it("is rejected on any call, and at any depth of a large state", () =>
     simulated(Effect.gen(function*() {
-      const node = yield* changing((state) => state.items.push("c"), 3_000).run("a", {}, { trace: false })
-      yield* Effect.andThen(node.begin(), node.choose("count"))
+      let calls = 0
+      const node = yield* changing((state) => ++calls === 3 && state.users.bob.visits++, 25_000)
+        .run("a", {}, { trace: false })
+      yield* Effect.all([node.begin(), node.choose("count"), node.choose("change"), node.choose("change")])
       expect((yield* Effect.flip(node.choose("change"))).message).toContain("changes its state in place")
-      expect(yield* node.state()).toEqual({ ...initialOf(3_000), count: 1 })
+      expect(yield* node.state()).toEqual({ ...initialOf(25_000), count: 1 })
     })))
+})
+
+describe("a frozen part of a state", () => {
+  const { process } = machine({ messages: Schema.TaggedStruct("Ping", {}) })
+  const guard = mutationGuard("a", process({ initial: {} }))
+  const step = (state: any, call = () => {}) => guard(state, { _tag: "Timer", timer: "t" }, call)
+
+  it("is listed only once", () => {
+    let listings = 0
+    const row = new Proxy(Object.freeze({ n: 1 }), { ownKeys: (target) => (listings++, Reflect.ownKeys(target)) })
+    const table = Object.freeze([row])
+    step({ table })
+    expect(listings).toBeGreaterThan(0)
+    listings = 0
+    step({ table, grown: Object.freeze([row, 2]) })
+    expect(listings).toBe(0)
+  })
+
+  it.each<[string, object, (part: any) => void]>([
+    ["an object in it", { inner: { n: 0 } }, (part) => part.inner.n++],
+    ["a Map", new Map(), (part) => part.set(1, 1)],
+    ["a Date", new Date(0), (part) => part.setTime(1)],
+  ])("is still compared if it can change: %s", (_, part, change) => {
+    const state = Object.freeze({ parts: Object.freeze([Object.freeze(part)]) })
+    step(state)
+    expect(() => step(state, () => change(part))).toThrow("changes its state in place")
+  })
 })
