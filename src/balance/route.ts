@@ -5,6 +5,7 @@
  */
 import { Data, Effect, Random } from "effect"
 import { type Awaitable, awaitable } from "../model/awaitable.ts"
+import { callbackEffect } from "../model/callback-effect.ts"
 import { type Backend, type Balancer, InvalidBackends, type Membership, sampleChoice } from "./balancer.ts"
 
 /**
@@ -19,14 +20,16 @@ export class NoBackend extends Data.TaggedError("NoBackend") {
 }
 
 /** Runs a request on a backend, which it receives by name. */
-type Route = <A, E, R>(
-  request: (backend: string) => Effect.Effect<A, E, R>,
+type Route = <A, E = never, R = never>(
+  request: (backend: string) => Effect.Effect<A, E, R> | PromiseLike<A>,
   key?: string,
 ) => Awaitable<A, E | NoBackend, R>
 
 /**
  * Returns `route`, which runs a request on the next backend, and releases that afterwards. `healthy` gives the
  * candidates of each request, by default all `backends`. Only hashing balancers read the `key`.
+ *
+ * A request returns an Effect or a promise. A promise cannot be interrupted, so `Effect.timeout` waits for it.
  *
  * @category Balancers
  * @example
@@ -57,6 +60,13 @@ export const routeOf = <S extends Membership, C>(
         return chosen.backend === null ? Effect.fail(new NoBackend()) : Effect.succeed(chosen.backend)
       })
     const release = (backend: string) => Effect.sync(() => state = balancer.release(state, backend))
-    const route: Route = (use, key = "") => awaitable(Effect.acquireUseRelease(pick(key), use, release))
+    const route: Route = (request, key = "") =>
+      awaitable(
+        Effect.acquireUseRelease(
+          pick(key),
+          (backend) => callbackEffect("the request", () => request(backend)),
+          release,
+        ),
+      )
     return route
   }))

@@ -5,6 +5,7 @@
  */
 import { Clock, Deferred, Effect, FiberSet, Latch, type Scope, Semaphore, Struct } from "effect"
 import { awaitable, needing } from "../../model/awaitable.ts"
+import { callbackEffect } from "../../model/callback-effect.ts"
 import type { InvalidDefinition } from "../../model/errors.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
@@ -27,7 +28,8 @@ type PayloadOf<S> = S extends { readonly work: { readonly payload: infer A } | n
 
 /**
  * The resource of a {@link participant}, for the payload `A`. `P`, `C` and `R` are the services that its Effects need.
- * Each call has a scope of its own, so a connection that it acquires is released when it ends.
+ * Each call has a scope of its own, so a connection that it acquires is released when it ends. A call may return
+ * a promise instead, for which the participant waits even when it closes.
  *
  * @category Nodes
  */
@@ -39,7 +41,7 @@ export interface TransactionalResource<A, P = never, C = P, R = C> {
    * Its work must end with it, or `rollback` may come too early, and the work would stay prepared. So set timeouts in the
    * database, not on the Effect, and end the session of a broken connection or a crashed process before you continue.
    */
-  readonly prepare: (id: string, payload: A) => Effect.Effect<boolean, unknown, P>
+  readonly prepare: (id: string, payload: A) => Effect.Effect<boolean, unknown, P> | PromiseLike<boolean>
   /**
    * Runs after all have voted yes. It is retried until it succeeds, also after a crash, so it must be idempotent. Each
    * failure is logged with its transaction.
@@ -47,9 +49,9 @@ export interface TransactionalResource<A, P = never, C = P, R = C> {
    * Other outcomes are applied between its attempts. It must not wait for a `prepare`, or for a connection that one may
    * hold.
    */
-  readonly commit: (id: string, payload: A) => Effect.Effect<unknown, unknown, C>
+  readonly commit: (id: string, payload: A) => Effect.Effect<unknown, unknown, C> | PromiseLike<unknown>
   /** Runs after an abort, as `commit` does, once `prepare` has ended. That may have failed, crashed, or never started. */
-  readonly rollback: (id: string, payload: A) => Effect.Effect<unknown, unknown, R>
+  readonly rollback: (id: string, payload: A) => Effect.Effect<unknown, unknown, R> | PromiseLike<unknown>
   /**
    * How many calls of `commit` and `rollback` may run concurrently. Default: 1. Raise it if the resource allows that: a
    * transaction keeps its locks while its outcome waits, so under contention most others abort.
@@ -154,7 +156,7 @@ export const participant = <const L extends Processes, P = never, C = never, R =
 
     const vote = (id: string, payload: any) =>
       // Work that is prepared now would keep its locks until the next start.
-      Effect.suspend(() => isClosing ? Effect.succeed(false) : prepare(id, payload)).pipe(
+      callbackEffect("prepare", () => isClosing ? Effect.succeed(false) : prepare(id, payload)).pipe(
         Effect.scoped,
         Effect.catchCause((cause) =>
           Effect.as(Effect.logWarning(`${name} votes no on ${id}, since prepare has failed`, cause), false)
@@ -168,8 +170,9 @@ export const participant = <const L extends Processes, P = never, C = never, R =
       )
     const apply = Effect.fnUntraced(function*(id: string, isCommitted: boolean, payload: any, hasSlot: Latch.Latch) {
       // A retry receives the same payload, which a failed attempt must not have changed.
-      const call = Effect.suspend<unknown, unknown, C | R>(() =>
-        (isCommitted ? commit : rollback)(id, deepCopy(payload))
+      const call = callbackEffect<unknown, unknown, C | R>(
+        isCommitted ? "commit" : "rollback",
+        () => (isCommitted ? commit : rollback)(id, deepCopy(payload)),
       )
       // Only an attempt takes a slot, so an outcome that waits for its retry holds up no other.
       yield* retried(name, id, slots.withPermit(Effect.andThen(hasSlot.open, Effect.scoped(call))))

@@ -5,6 +5,7 @@
  */
 import { Data, type Duration, Effect, Fiber, Option, Random, type Semaphore } from "effect"
 import { type Awaitable, awaitable, rejectingAwait } from "../../model/awaitable.ts"
+import { callbackEffect } from "../../model/callback-effect.ts"
 import { invalid } from "../../model/validation/definition.ts"
 import { MAIN, type StartedNode } from "../node/node-parts.ts"
 import { beginWithin } from "../node/process-node.ts"
@@ -34,11 +35,12 @@ type ClientState = { readonly phase: string }
 type Client<S = ClientState, I extends string = "acquire" | "release"> = ServedNode<S, unknown, I>
 
 /** Runs an Effect under a lock. A function receives the client's state at the grant. */
-type Guard<S> = <A, E, R>(
-  section: Effect.Effect<A, E, R> | ((granted: S) => Effect.Effect<A, E, R>),
+type Guard<S> = <A, E = never, R = never>(
+  section: Effect.Effect<A, E, R> | ((granted: S) => Effect.Effect<A, E, R> | PromiseLike<A>),
 ) => Awaitable<A, E | LeaseEnded | CallError, R>
 
 const WITHOUT_SECTION = "withLock(…) alone acquires nothing; give it the critical section, as in withLock(…)(effect)"
+const NO_SECTION = "withLock(…) needs an Effect or a function; a promise has already started, outside the lock"
 
 /** Waits until the client is idle or holds the lock, and returns its state. */
 const settled = Effect.fnUntraced(function*(client: Client, lock: string) {
@@ -113,11 +115,12 @@ const guardOf =
         (extensions) =>
           Effect.raceFirst(
             Effect.raceFirst(ended, Fiber.join(extensions)),
-            Effect.suspend(() => Effect.isEffect(section) ? section : section(granted)),
+            callbackEffect("the critical section", () => Effect.isEffect(section) ? section : section(granted)),
           ),
         Fiber.interrupt,
       )
     return awaitable(Effect.gen(function*() {
+      if (!Effect.isEffect(section) && typeof section !== "function") return yield* invalid(NO_SECTION)
       const parts = partsOf(client)
       // The `begin` of a forgetful process enforces the limit itself.
       if (parts?.instances.isForgetful === false && !parts.instances.has(lock)) {
@@ -145,6 +148,9 @@ const guardOf =
 /**
  * Acquires a lock, runs an Effect, and releases the lock. If the lease ends first, the Effect is interrupted, and the
  * result is {@link LeaseEnded}. It waits as long as the lock is taken or unreachable; `Effect.timeout` limits that.
+ *
+ * The section may also be an async function. That cannot be interrupted, so the call waits for it even after a timeout
+ * or the end of the lease, and releases the lock only then.
  *
  * Any process is a client that has a `phase`, and the inputs `acquire` and `release`. The sections of one client run
  * sequentially, so a section must not take its own lock again.
