@@ -1,11 +1,12 @@
-import { Context, Effect, Layer, Schema, type Scope } from "effect"
+import { Context, Effect, Exit, Layer, Schema, type Scope } from "effect"
+import assert from "node:assert"
 import { inspect } from "node:util"
 import { describe, expect, expectTypeOf, it } from "vitest"
 import { holdsInSimulation } from "../../model-check/simulation/index.ts"
 import { suite } from "../../model-check/suite-definition/suite.ts"
 import { checkSuite, conforms, fuzz, holds, NotAsExpected, violates } from "../../model-check/testing/testing.ts"
 import { check, graph, type Report, sampled, unordered, variables } from "../../model-check/touchstone.ts"
-import { backends, roundRobin, routeOf } from "../../src/balance/index.ts"
+import { backends, leastConnections, roundRobin, routeOf } from "../../src/balance/index.ts"
 import { twoPhaseCommitWithPayload } from "../../src/commit/index.ts"
 import { majority, paxosWithValues } from "../../src/consensus/index.ts"
 import { tokenLock } from "../../src/lock/index.ts"
@@ -58,6 +59,27 @@ describe("an awaited Effect", () => {
     expectTypeOf(report).toEqualTypeOf<Report<{ readonly n: 0 | 1 | 2 }>>()
     const [{ verdict }, { states }] = await Promise.all([check(wrong), graph(correct, 10)])
     expect([report.distinct, verdict, states.length]).toEqual([3, "violated", 3])
+  })
+
+  it("has the other methods of a promise", async () => {
+    await assert.rejects(holds(wrong), /violated/)
+    await assert.rejects(() => holds(wrong), /violated/)
+    expect(await holds(wrong).catch((error) => error._tag)).toBe("NotAsExpected")
+    let hasEnded = false
+    expect([(await holds(correct).finally(() => hasEnded = true)).distinct, hasEnded]).toEqual([3, true])
+  })
+
+  it("can be awaited after any number of pipes", async () => {
+    await assert.rejects(holds(wrong).pipe(Effect.timeout("1 hour")).pipe(Effect.asVoid), /violated/)
+    const distinct = await holds(correct).pipe(Effect.timeout("1 hour"), Effect.map((report) => report.distinct))
+    expectTypeOf(distinct).toEqualTypeOf<number>()
+    expect(distinct).toBe(3)
+    await assert.rejects(async () => await serve({} as never, {} as never).pipe(Effect.asVoid))
+  })
+
+  it("leaves the result of a pipe that runs it as it is", () => {
+    expect(Exit.isFailure(holds(wrong).pipe(Effect.runSyncExit))).toBe(true)
+    expect(holds(wrong).pipe(Effect.flip, Effect.runSync)).toBeInstanceOf(NotAsExpected)
   })
 
   it("runs at the first await only, and again whenever Effect runs it", async () => {
@@ -136,6 +158,58 @@ describe("an awaited call of a node", () => {
         expect(await Effect.succeed("done").pipe(withLock(c1, "report"))).toBe("done")
         await expect(async () => await withLock(c1, "report")).rejects.toThrow("alone acquires nothing")
       })
+    }).pipe(running))
+
+  it("holds a lock until an async section has settled, even after an interruption", () =>
+    Effect.gen(function*() {
+      const lock = tokenLock({ clients: 1, lease: { term: 9, lease: 10 }, requests: "unbounded", network, clock: {} })
+      yield* serve(lock, { name: "server", ...node() })
+      const c1 = yield* serve(lock, { name: "c1", ...node() })
+      const [entered, left] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+      const caller = yield* Effect.forkChild(withLock(c1)(() => (entered.resolve(), left.promise)))
+      yield* Effect.promise(async () => {
+        await entered.promise
+        caller.interruptUnsafe()
+        for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate)
+        expect((await c1.state())?.phase).toBe("holding")
+        left.resolve()
+        expect(await withLock(c1)(async ({ token }) => token)).toBe(2)
+        await assert.rejects(withLock(c1)(() => Promise.reject(new RangeError("mine"))), RangeError)
+        await assert.rejects(withLock(c1)(Promise.resolve() as never), /has already started/)
+        await assert.rejects(withLock(c1)((() => {}) as never), /return an Effect or a promise/)
+        expect(await withLock(c1)(async () => Effect.succeed("run"))).toBe("run")
+      })
+    }).pipe(running))
+
+  it("keeps a backend busy until an async request has settled", async () => {
+    const route = await routeOf(leastConnections, backends({ a: 1, b: 1 }))
+    const [busy, ...others] = await route(async (first) => [
+      first,
+      await route(async (second) => second),
+      await route(async (third) => third),
+    ])
+    expect(others).not.toContain(busy)
+  })
+
+  it("waits for the async functions of a participant", () =>
+    Effect.gen(function*() {
+      const payloads = sampled(Schema.String, ["book"])
+      const options = { payloads, participants: 1, maxDecisionRequests: "unbounded", acknowledgements: true } as const
+      const shop = twoPhaseCommitWithPayload({ ...options, network })
+      const calls: Array<string> = []
+      const record = (name: string) => async (id: string) => {
+        await new Promise(setImmediate)
+        calls.push(`${name} ${id}`)
+        return id === "t1"
+      }
+      const resource = { prepare: record("prepare"), commit: record("commit"), rollback: record("rollback") }
+      const p1 = yield* participant(shop, { name: "p1", ...node(), ...resource })
+      const coordinator = yield* serve(shop, { name: "coordinator", ...node() })
+      for (const id of ["t1", "t2"]) {
+        yield* transact(coordinator, id, "pen")
+        yield* p1.until(({ decision, work }) => decision !== "none" && work === null, id)
+      }
+      expect(calls).toEqual(["prepare t1", "commit t1", "prepare t2", "rollback t2"])
     }).pipe(running))
 
   it("executes an operation once", () =>
