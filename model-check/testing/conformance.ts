@@ -11,7 +11,7 @@
  * @module
  */
 import { Cause, Context, Data, Effect, Exit, Predicate, Result, type Scope } from "effect"
-import { type Awaitable, awaitable } from "../../src/model/awaitable.ts"
+import type { Awaitable } from "../../src/model/awaitable.ts"
 import type { AnyModel, Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
@@ -33,6 +33,7 @@ import { writeFailurePage } from "../report/reporters/failure-page.ts"
 import { tracePage } from "../report/reporters/page.ts"
 import { showAction, showValue } from "../report/text/value.ts"
 import { traceLines } from "../report/trace/trace.ts"
+import { lazyAssertion } from "../simulation/base/lazy-assertion.ts"
 import { goalsOf, missedGoals, type MustReach, requiredGoals } from "./must-reach.ts"
 import { hasObservations, mismatches, observable, type ObservedState } from "./observation.ts"
 import type { SystemActions } from "./system-actions.ts"
@@ -329,7 +330,7 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
   model: Model<V, A>,
   options: ConformanceOptions<V, A, S, F, R, Q>,
 ): Awaitable<Conformance, NotAsExpected, Exclude<R | Q | RequirementsOf<F[keyof F]>, Scope.Scope>> =>
-  awaitable(Effect.gen(function*() {
+  lazyAssertion("conforms")(Effect.gen(function*() {
     rejectSystem("conforms(…)", model)
     const { replay, unreachable = {}, walks = 100 } = options
     const depth = options.depth ?? (model.processes === undefined ? DEPTH : SYSTEM_DEPTH)

@@ -1,7 +1,7 @@
 /**
  * Ties a search to the test that has started it. A runner abandons a test that times out, and the search would then
  * reset the data of later tests. So a test ends only after its searches, and one that has failed stops them, and starts
- * no more.
+ * no more. The same hooks fail a test that has left an assertion unstarted.
  *
  * Jest does not tell which `beforeAll` is calling, and `node:test` not whether that hook has timed out. Vitest without
  * `isolate` loads this module for only one file. In the others, a search that starts after its test has timed out counts
@@ -10,6 +10,7 @@
  * @module
  */
 import { AsyncLocalStorage } from "node:async_hooks"
+import { channel } from "node:diagnostics_channel"
 import { EventLoop } from "./event-loop.ts"
 
 /** Runs when a test ends, which waits for it. It returns the messages that the test should show. */
@@ -20,13 +21,17 @@ interface Test {
   /** The runner's own object. */
   readonly key: object
   readonly onEnd: (hook: Hook) => void
+  /** Whether the caller is a test's own function, as opposed to a suite, a hook, or a concurrent test. */
+  readonly isCalling: boolean
+  /** Whether the test has skipped itself. Only Vitest tells. */
+  readonly isSkipped?: () => boolean
 }
 
 /** A file, suite or test of Vitest. */
 interface Task {
   readonly file: Task
   readonly tasks?: ReadonlyArray<Task>
-  readonly result?: { readonly state: string }
+  readonly result?: { readonly state: string; readonly hooks?: { readonly beforeEach?: string } }
   readonly context: { readonly signal: AbortSignal; onTestFinished(hook: () => Promise<void>, timeout: number): void }
 }
 
@@ -108,7 +113,9 @@ const runningBelow = (task: Task): ReadonlyArray<Test> => {
     if (task.tasks === undefined) task.context.onTestFinished(end, 0)
     else suiteHooksOf(task)?.afterAll.push(end)
   }
-  return [{ key: task, onEnd }]
+  const isInBody = task.tasks === undefined && task.result?.state === "run" && task.result.hooks?.beforeEach !== "run"
+  const isCalling = isInBody && (caller.getStore() ?? task) === task
+  return [{ key: task, onEnd, isCalling, isSkipped: () => task.result?.state === "skip" }]
 }
 
 /** A test is in the state `fail` after `expect.soft` too, and then continues. Vitest 4 keeps its signal for a retry. */
@@ -120,6 +127,11 @@ const runningInVitest = (file: Task): Running => {
   return task !== undefined && isAbandoned(task) && !hooks.has(task) ? "failed" : runningBelow(file)
 }
 
+let isInJestHook = false
+;(globalThis as Jest)[JEST_HANDLERS]?.push(async ({ name }) => {
+  if (name.startsWith("hook_")) isInJestHook = name === "hook_start"
+})
+
 const runningInJest = (handlers: NonNullable<Jest[typeof JEST_HANDLERS]>): Running => {
   const test = (globalThis as Jest)[JEST_MATCHERS]?.state.currentTestIdentity?.()
   if (test === undefined) return []
@@ -129,8 +141,18 @@ const runningInJest = (handlers: NonNullable<Jest[typeof JEST_HANDLERS]>): Runni
       if (event.name !== "test_done" || event.test !== test) return
       for (const message of await hook(test.errors.length > 0)) test.errors.push(new Error(message))
     })
-  return [{ key: test, onEnd }]
+  return [{ key: test, onEnd, isCalling: !isInJestHook }]
 }
+
+/** `node:test` has the same context for a suite as for a test. Only the event of its start tells them apart. */
+const isInNodeSuite = new AsyncLocalStorage<boolean>()
+let hasNodeTests = false
+const nodeTestStart = channel<{ readonly type: string }, boolean>("tracing:node.test:start")
+nodeTestStart.bindStore(isInNodeSuite, ({ type }) => type === "suite")
+nodeTestStart.subscribe(() => hasNodeTests = true)
+
+/** Whether the program is no test file of Vitest, Jest or `node:test`. For the last, that is certain only at the exit. */
+export const isScript = (): boolean => worker === undefined && !(JEST_HANDLERS in globalThis) && !hasNodeTests
 
 const runningInNode = (): Running => {
   const context = process.getBuiltinModule("node:test")?.getTestContext()
@@ -138,10 +160,12 @@ const runningInNode = (): Running => {
   if (context.signal.aborted && !hooks.has(context.signal)) return context.passed ? [] : "failed"
   const onEnd = (hook: Hook): void =>
     context.after(async () => {
+      const messages = await hook(!context.passed)
+      if (context.passed && messages.length > 0) throw new Error(messages.join("\n"))
       // Node drops the error of a hook if its test has already failed.
-      for (const message of await hook(!context.passed)) context.diagnostic(message)
+      for (const message of messages) context.diagnostic(message)
     })
-  return [{ key: context.signal, onEnd }]
+  return [{ key: context.signal, onEnd, isCalling: context.name !== "<root>" && isInNodeSuite.getStore() !== true }]
 }
 
 const runningTests = (): Running => {
@@ -167,6 +191,25 @@ const hooksOf = ({ key, onEnd }: Test): Set<Hook> =>
     })
     return own
   })
+
+/**
+ * Makes the calling test fail at its end, unless it has failed anyway. Outside a test's own function, it does nothing.
+ *
+ * @returns a function that withdraws the failure.
+ */
+export const failTestAtEnd = (message: () => string): () => void => {
+  const running = runningTests()
+  const tests = running === "failed" ? [] : running.filter(({ isCalling }) => isCalling)
+  const lists = tests.map(hooksOf)
+  let remaining = lists.length
+  let isExcused = false
+  const hook: Hook = async (hasFailed) => {
+    isExcused ||= hasFailed || tests.some(({ isSkipped }) => isSkipped?.())
+    return --remaining > 0 || isExcused ? [] : [message()]
+  }
+  for (const list of lists) list.add(hook)
+  return () => lists.forEach((list) => list.delete(hook))
+}
 
 /**
  * Runs a search within the running test, if there is one.
