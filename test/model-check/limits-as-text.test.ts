@@ -22,7 +22,7 @@ it.each<[string, string, (limit: any) => unknown]>([
   ["maxSteps", "SimulationError", (maxSteps) => simulate(() => {}, { maxSteps })],
   ["stallSeconds", "SimulationError", (stallSeconds) => withProgram(["node"], async () => {}, { stallSeconds })],
   ["maxAttempts", "InvalidDefinition", (maxAttempts) => optimisticClient("store", 1, maxAttempts)],
-  ["requests", "InvalidDefinition", (requests) => sharedLockClient("server", "shared", 1, requests)],
+  ["requests", "InvalidDefinition", (requests) => sharedLockClient("server", "read", 1, requests)],
 ])("%s as text is rejected with %s", async (name, _tag, call) => {
   const message = expect.stringMatching(new RegExp(`${name} .*"900"`))
   await expect(Promise.try(call, "900")).rejects.toMatchObject({ _tag, message })

@@ -14,7 +14,7 @@ import { basename, resolve } from "node:path"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { UsageError } from "../usage-error.ts"
 import { isPattern } from "./argument.ts"
-import { ImportGraph } from "./import-graph.ts"
+import type { ImportGraph } from "./import-graph.ts"
 import { declaredSuite, familyNamed } from "./suite-names.ts"
 
 /** The error for a folder or pattern that contains nothing to check. */
@@ -90,6 +90,15 @@ const pathsBelow = (folder: string, maxEntries: number): ReadonlyArray<string> =
   return below(folder)
 }
 
+/** The source files of a project. There are none if it is too large or cannot be read. */
+export const sourcesBelow = (folder: string): ReadonlyArray<string> => {
+  try {
+    return pathsBelow(folder, MAX_ENTRIES).filter(isSourceFile)
+  } catch {
+    return []
+  }
+}
+
 const pathsMatching = (pattern: string): ReadonlyArray<string> => {
   const exclude = (path: string): boolean => [FOREIGN_FOLDERS, OUTPUT_FOLDERS].some((name) => name.test(basename(path)))
   return globSync(pattern, { exclude }).filter(isSourceFile).toSorted()
@@ -106,12 +115,13 @@ interface Skipped {
  *
  * @throws if a file cannot be read, or the folder has more than `maxEntries` entries.
  */
-export const filesIn = (
+export const filesIn = async (
   argument: string,
   maxEntries = MAX_ENTRIES,
-): { readonly files: ReadonlyArray<string>; readonly skipped: ReadonlyArray<Skipped> } | undefined => {
+): Promise<{ readonly files: ReadonlyArray<string>; readonly skipped: ReadonlyArray<Skipped> } | undefined> => {
   if (!isFolder(argument) && !isPattern(argument)) return undefined
-  const imports = new ImportGraph()
+  // The lexer and the resolver would slow the start of every other command.
+  const imports = new (await import("./import-graph.ts")).ImportGraph()
   const [direct, indirect, skipped]: [Array<string>, Array<string>, Array<Skipped>] = [[], [], []]
   for (const path of isFolder(argument) ? pathsBelow(argument, maxEntries) : pathsMatching(argument)) {
     const reason = reasonToSkip(path, imports)
@@ -134,6 +144,8 @@ interface Arguments {
   readonly targets: ReadonlyArray<string>
   /** The targets that came from a folder or pattern and were not named explicitly. */
   readonly unnamed: ReadonlySet<string>
+  /** The files that reach Touchstone, but are skipped because running them might start a program. */
+  readonly programs: ReadonlyArray<string>
   /** Names the files that were skipped, one sentence for each reason. */
   readonly notes: ReadonlyArray<string>
 }
@@ -161,8 +173,8 @@ export const withFiles = Effect.fnUntraced(function*(
       for (const { name } of family) targets.push(name)
       continue
     }
-    const found = yield* Effect.try({
-      try: () => declaredSuite(suites, argument) === undefined ? filesIn(argument) : undefined,
+    const found = yield* Effect.tryPromise({
+      try: async () => declaredSuite(suites, argument) === undefined ? filesIn(argument) : undefined,
       catch: (error) => new UsageError(`${argument}: ${error instanceof Error ? error.message : String(error)}`),
     })
     if (found?.files.length === 0) return yield* nothingIn(argument)
@@ -179,6 +191,7 @@ export const withFiles = Effect.fnUntraced(function*(
         "name each model's file too, and pass a narrower folder or pattern to leave an application out",
     )
   }
-  const result: Arguments = { targets, unnamed, notes: notesOn(unchecked) }
+  const programs = unchecked.filter(({ reason }) => reason === "script" || reason === "application")
+  const result: Arguments = { targets, unnamed, programs: programs.map(({ path }) => path), notes: notesOn(unchecked) }
   return result
 })

@@ -27,3 +27,32 @@ it("checks each model of a folder once, and names the files that it skips", asyn
   expect(stderr).toMatch(/skipped files that export no model: .*language\.ts\n/)
   expect(status).toBe(1)
 })
+
+const LAMP = `import { variables } from "${SOURCES}"
+  export const load = () => require("touchstone")
+  const { action, always, model } = variables({ on: [false, true] })
+  const lamp = (isDark) => model({
+    name: "lamp",
+    initial: { on: false },
+    actions: { toggle: action((s) => ({ on: !s.on })) },
+    properties: { dark: always((s) => !isDark || !s.on) },
+  })
+  export const lit = lamp(false)
+`
+
+it("rejects a folder with models that nothing checks, and names only those", async () => {
+  const folder = scratchFolder({
+    "package.json": JSON.stringify({ type: "module" }),
+    "models/hidden.ts": `${LAMP}const dark = lamp(true)`,
+    "models/index.ts": `export { unused } from "./made.ts"`,
+    "models/made.ts": `${LAMP}export const unused = () => lamp(true)\nexport const tested = () => lamp(true)`,
+    "models/script.ts": `import { tested } from "./made.ts"\nconst forgotten = tested()`,
+    "models/spare.ts": `${LAMP}export const spare = () => lamp(true)`,
+    "test/spare.test.ts": `import { spare } from "../models/spare.ts"`,
+  })
+  const { status, stderr } = await touchstone("check", `${folder}/models`)
+  expect(stderr.replaceAll(`${folder}/models/`, "")).toContain(
+    "nothing checks the model of dark in hidden.ts, unused in made.ts, forgotten in script.ts;",
+  )
+  expect(status).toBe(2)
+})

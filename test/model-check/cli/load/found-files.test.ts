@@ -54,9 +54,9 @@ describe("model file discovery", () => {
     expect(await found("dist")).toEqual(["dist/lease.js"])
   })
 
-  const below = (files: { readonly [path: string]: string }) => {
+  const below = async (files: { readonly [path: string]: string }) => {
     const folder = scratchFolder({ "lease.ts": model, ...files })
-    return filesIn(folder)!.files.map((path) => path.slice(folder.length + 1))
+    return (await filesIn(folder))!.files.map((path) => path.slice(folder.length + 1))
   }
 
   it.each([
@@ -68,12 +68,21 @@ describe("model file discovery", () => {
     `const { lease } = require("./lease.ts")`,
     `import { lease } from "@/lease"`,
     `import { lease } from "#lease"`,
-  ])("follows the import %j", (text) => {
-    expect(below({
-      "tsconfig.json": JSON.stringify({ compilerOptions: { paths: { "@/*": ["./*"] } } }),
-      "package.json": JSON.stringify({ imports: { "#lease": "./lease.ts" } }),
-      "hasty.ts": `${text}\nexport const hasty = 1`,
-    })).toEqual(["lease.ts", "hasty.ts"])
+    `import { lease } from "#spec/lease"`,
+    `import { lease } from "#module"`,
+    `const { lease } = await import("./lease.ts")`,
+    `const quote = /\`/; import { lease } from "./lease.ts"; const again = /\`/`,
+    `import { lease } from "./lease.ts"\nconst page = <p>It's JSX.</p>`,
+  ])("follows the import %j", async (text) => {
+    expect(
+      await below({
+        "tsconfig.json": JSON.stringify({ compilerOptions: { paths: { "@/*": ["./*"] } } }),
+        "package.json": JSON.stringify({
+          imports: { "#lease": "./lease.ts", "#spec/*": "./*.js", "#module": { import: "./lease.ts" } },
+        }),
+        "hasty.ts": `${text}\nexport const hasty = 1`,
+      }),
+    ).toEqual(["lease.ts", "hasty.ts"])
   })
 
   it.each([
@@ -84,8 +93,8 @@ describe("model file discovery", () => {
     "const source = `\nimport { lease } from \"touchstone\"`",
     `export const name = "touchstone"`,
     `import { listen } from "./missing.ts"\nimport "node:http"\nimport "./server.ts"`,
-  ])("does not run a file for %j", (text) => {
-    expect(below({ "server.ts": `${text}\nexport const port = 1` })).toEqual(["lease.ts"])
+  ])("does not run a file for %j", async (text) => {
+    expect(await below({ "server.ts": `${text}\nexport const port = 1` })).toEqual(["lease.ts"])
   })
 
   it.each([
@@ -93,14 +102,14 @@ describe("model file discovery", () => {
     `import { createServer } from "node:http"`,
     `import "./database.ts"`,
     `import { node } from "./node.ts"`,
-  ])("names, and does not run, an application that imports a model's file and has %j", (text) => {
+  ])("names, and does not run, an application that imports a model's file and has %j", async (text) => {
     const folder = scratchFolder({
       "lease.ts": model,
       "database.ts": `import pg from "pg"`,
       "node.ts": `import { run } from "touchstone/runtime"`,
       "server.ts": `import { lease } from "./lease.ts"\n${text}\nexport const port = 1`,
     })
-    expect(filesIn(folder)!.skipped).toContainEqual({ path: `${folder}/server.ts`, reason: "application" })
+    expect((await filesIn(folder))!.skipped).toContainEqual({ path: `${folder}/server.ts`, reason: "application" })
   })
 
   it("under --strict, rejects a file that may be a model or an application, until it is named or left out", async () => {
@@ -117,24 +126,39 @@ describe("model file discovery", () => {
     expect(await found(folder)).toHaveLength(1)
   })
 
-  it("finds a model that uses Effect and assertions, whichever packages the file of its variables uses", () => {
-    expect(below({
-      "lease.ts": `import "lodash"\nimport "./settings.ts"\n${model}`,
-      "settings.ts": `import "node:fs"`,
-      "hasty.ts": `import { Schema } from "effect"
+  it("finds a model that uses Effect and assertions, whichever packages the file of its variables uses", async () => {
+    expect(
+      await below({
+        "lease.ts": `import "lodash"\nimport "./settings.ts"\n${model}`,
+        "settings.ts": `import "node:fs"`,
+        "hasty.ts": `import { Schema } from "effect"
         import assert from "node:assert/strict"
         import type { Pool } from "pg"
         import sizes from "./sizes.json"
         export * from "./lease.ts"`,
-    })).toEqual(["lease.ts", "hasty.ts"])
+      }),
+    ).toEqual(["lease.ts", "hasty.ts"])
   })
 
-  it("follows a chain of imports through a cycle", () => {
-    expect(below({
-      "a.ts": `export * from "./b.ts"\nexport * from "./c"`,
-      "b.ts": `export * from "./a.ts"`,
-      "c/index.ts": `export * from "../lease.ts"`,
-    })).toEqual(["lease.ts", "a.ts", "b.ts", "c/index.ts"])
+  it("follows an import into a workspace package that is only an ES module", async () => {
+    const folder = scratchFolder({
+      "shared/package.json": JSON.stringify({ exports: { import: "./lease.ts" } }),
+      "shared/lease.ts": model,
+      "models/hasty.ts": `export { lease } from "shared"`,
+    })
+    mkdirSync(join(folder, "node_modules"))
+    symlinkSync(join(folder, "shared"), join(folder, "node_modules/shared"), "junction")
+    expect(await found(`${folder}/models`)).toEqual([`${folder}/models/hasty.ts`])
+  })
+
+  it("follows a chain of imports through a cycle", async () => {
+    expect(
+      await below({
+        "a.ts": `export * from "./b.ts"\nexport * from "./c"`,
+        "b.ts": `export * from "./a.ts"`,
+        "c/index.ts": `export * from "../lease.ts"`,
+      }),
+    ).toEqual(["lease.ts", "a.ts", "b.ts", "c/index.ts"])
   })
 
   it("names each file that it skips, unless that is a target too", async () => {
@@ -146,10 +170,10 @@ describe("model file discovery", () => {
     ])
   })
 
-  it("names a linked folder, which it does not enter", () => {
+  it("names a linked folder, which it does not enter", async () => {
     const folder = scratchFolder({ "lease.ts": model })
     symlinkSync(folder, join(folder, "loop"), "junction")
-    expect(filesIn(folder)!.skipped).toEqual([{ path: `${folder}/loop`, reason: "folder" }])
+    expect((await filesIn(folder))!.skipped).toEqual([{ path: `${folder}/loop`, reason: "folder" }])
   })
 
   it("expands glob patterns", async () => {
@@ -166,8 +190,8 @@ describe("model file discovery", () => {
     expect(await found("lease.ts/models[0]")).toEqual(["lease.ts/models[0]"])
   })
 
-  it("rejects a folder with too many entries", () => {
-    expect(() => filesIn(".", 5)).toThrow("there are more than 5 files and folders; name a smaller folder")
+  it("rejects a folder with too many entries", async () => {
+    await expect(filesIn(".", 5)).rejects.toThrow("there are more than 5 files and folders; name a smaller folder")
   })
 
   it("fails if no model file matches", async () => {

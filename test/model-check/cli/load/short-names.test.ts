@@ -65,7 +65,7 @@ describe("the last part of a suite's name", () => {
     expect(stderr).toBe("touchstone: nowhere.jsonl: no such file\n")
   })
 
-  it("does not hide a folder of that name, which only a declared name does", () => {
+  it("does not hide a folder of that name, which only a declared name does", async () => {
     const [before, project] = [process.cwd(), mkdtempSync(join(tmpdir(), "touchstone-"))]
     for (const folder of ["store", "queue"]) {
       mkdirSync(join(project, folder))
@@ -73,7 +73,10 @@ describe("the last part of a suite's name", () => {
     }
     process.chdir(project)
     try {
-      expect(Effect.runSync(withFiles(mine, ["store", "queue"])).targets).toEqual(["store/model.ts", "queue"])
+      expect((await Effect.runPromise(withFiles(mine, ["store", "queue"]))).targets).toEqual([
+        "store/model.ts",
+        "queue",
+      ])
       expect(suiteNamed(mine, "store/model.ts")).toBeUndefined()
     } finally {
       process.chdir(before)

@@ -9,7 +9,7 @@ import { createRequire, isBuiltin } from "node:module"
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
-import { resolveAsTypeScript } from "../../project/typescript-imports.ts"
+import { resolveAsTypeScript } from "./typescript-imports.ts"
 
 /** Selects among the `exports` of a package. */
 export type Condition = "import" | "require"
@@ -26,7 +26,7 @@ export class ModuleNotFound extends Error {
 
 /** A linked copy of Touchstone is outside `node_modules`. */
 const OWN_FOLDERS = ["model-check", "src", "spec"].map((name) =>
-  fileURLToPath(new URL(`../../../${name}/`, import.meta.url))
+  fileURLToPath(new URL(`../../${name}/`, import.meta.url))
 )
 
 /** Whether a module can be evaluated only once: one of Node's, an addon, or one of Touchstone's. */
