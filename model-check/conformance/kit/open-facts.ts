@@ -36,6 +36,8 @@ const FACTS: Record<Name, Fact> = {
     lenient: false,
     hasFullBudget: true,
   },
+  // Its search is short too, because it has no faults.
+  inProcess: { question: "Does the lock live within one process?", strict: true, lenient: false, hasFullBudget: true },
   detectsLoss: { question: "Does a holder rely on isHeld?", strict: true, lenient: false },
   dynamicWeights: { question: "Do the weights change through setWeight?", strict: true, lenient: false },
   // To lose an event, two relays often need both a race and a fault, which a shorter search misses.

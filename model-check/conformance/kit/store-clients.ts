@@ -77,7 +77,7 @@ const FOLLOW_UP_STEPS = 100_000
 const REAL_SERVER_EFFORT = { redis: 0.2, postgres: 0.125 }
 
 const IN_PROCESS = "The lock never calls its store, and the kit's clients are separate programs. An in-process lock " +
-  "belongs in store, as in { store: () => new Mutex(), remote: { callbacks: false }, client: (mutex) => " +
+  "belongs in store, as in { inProcess: true, store: () => new Mutex(), client: (mutex) => " +
   "({ withLock: (section) => mutex.runExclusive(section) }) }."
 
 /** The limit of a kit whose subject may have `sharedClient`. */
@@ -186,7 +186,11 @@ const searchWorkloads = async <Plan>(
   await runProperty(fc, fc.noBias(workloads), seed, async (workload) => {
     if (left <= 0) return "stop"
     if (failure === undefined) generated++
-    const result = await search(workload, GENERATED.each, { search: "random", seed: seed ^ generated })
+    // Without a network there are so few schedules that a sample would only repeat them.
+    const how = kinds.length === 0
+      ? { search: "exhaustive" } as const
+      : { search: "random", seed: seed ^ generated } as const
+    const result = await search(workload, GENERATED.each, how)
     left -= Math.max(result.steps, GENERATED.each)
     if (result.violation === undefined) return "passed"
     if (failure === undefined) [executions, left] = [run.executions, GENERATED.shrinking]
@@ -222,11 +226,12 @@ const runWithControls = async <Case extends string, Plan>(
   const { hasKnownClient, hasPostgres } = kit.connector
   const share = hasKnownClient ? REAL_SERVER_EFFORT[hasPostgres ? "postgres" : "redis"] : 1
   const limits = [...kit.limits ?? [], ...controls.limits]
+  const faultLimit = kit.requested?.faults.length
+    ? "An execution has at most two faults."
+    : "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift."
   const fixedLimits = [
     ...kit.fixedLimits ?? [],
-    kit.requested?.faults.length
-      ? "An execution has at most two faults."
-      : "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
+    ...kit.faults.length > 0 ? [faultLimit] : [],
     ...hasKnownClient ? [`On this server, the budget is ${100 * share} % of that in memory.`] : [],
   ]
   // The workloads in which callers share a client have no faults.

@@ -8,21 +8,23 @@ import { type Actor, currentActor } from "../../simulation/base/actor.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { World } from "../../simulation/index.ts"
+import { currentLog } from "../kit/incidents.ts"
 import { described, type Outcome } from "../kit/outcome.ts"
 import type { WatchedCall } from "../kit/watchdog.ts"
 import type { LockMonitor, LockTerms } from "./lock-monitor.ts"
-import type { AcquireMethod, AnyLockSubject, LockClient } from "./lock-subject.ts"
+import type { AcquireMethod, AnyLockSubject, LockClient, LockFeatures } from "./lock-subject.ts"
+import type { MicrotaskRace, Verb } from "./microtask-race.ts"
 import { onClockOf } from "./scripted-faults.ts"
 
 /** The state that the callers of one execution share. */
-export interface LockContext {
+export interface LockContext extends Pick<LockFeatures, "detectsLoss" | "isInProcess" | "takesSignal"> {
   readonly world: World
   readonly terms: LockTerms
   readonly monitor: LockMonitor
   readonly call: WatchedCall
   readonly method: Exclude<AcquireMethod, "isHeld">
   readonly token: AnyLockSubject["token"]
-  readonly detectsLoss: boolean
+  readonly race: MicrotaskRace | undefined
   /** The callers between the start of an acquisition and its failure or release. */
   readonly contenders: Set<string>
   readonly reach: (reached: "contention" | "success") => void
@@ -51,6 +53,10 @@ export class LockCaller {
   readonly #isShared: boolean
   readonly #actor: Actor = currentActor()!
   #handle: unknown
+  /** That of its latest acquisition, if the lock takes a signal. */
+  #controller: AbortController | undefined
+  /** Whether it was to give up when it already had the lock. */
+  #abortsAfterRelease = false
   /** Whether `isHeld` has responded immediately, so that it can also be called within another client's step. */
   #isSynchronous = false
   /** When the lease of its last grant began. */
@@ -71,8 +77,23 @@ export class LockCaller {
     return this.#context.monitor.holds(this.id)
   }
 
-  async acquire(): Promise<boolean> {
-    const { contenders, method, reach, world } = this.#context
+  acquire(): Promise<boolean> {
+    return this.#timed("acquire", () => this.#contend())
+  }
+
+  /** Aborts the signal. Some locks take that for a release, so a holder waits until it has released. */
+  giveUp(): Promise<void> {
+    return this.#timed("abort", async () => {
+      this.#abortsAfterRelease = this.holds
+      if (!this.holds) this.#abort()
+    })
+  }
+
+  async #contend(): Promise<boolean> {
+    const { contenders, isInProcess, method, reach, takesSignal, world } = this.#context
+    // No request shows this call in the schedule.
+    if (isInProcess) world.note(`${this.id}: calls ${this.#isShared ? "shared." : ""}${method}`)
+    if (takesSignal) this.#controller = new AbortController()
     if (contenders.add(this.id).size > 1 && world.faults.length === 0) reach("contention")
     const isGranted = await (method === "withLock" ? this.#enter() : this.#acquire(method))
     if (!isGranted) contenders.delete(this.id)
@@ -113,7 +134,26 @@ export class LockCaller {
   }
 
   /** @param throws - whether the critical section of `withLock` ends with an error. */
-  async release(throws = false): Promise<void> {
+  release(throws = false): Promise<void> {
+    return this.#timed("release", () => this.#release(throws))
+  }
+
+  #timed<A>(verb: Verb, action: () => Promise<A>): Promise<A> {
+    return this.#context.race?.perform(this.id, verb, action) ?? action()
+  }
+
+  #abort(): void {
+    this.#context.world.note(`${this.id}: its signal is aborted`)
+    currentLog().isDisturbed = true
+    this.#controller?.abort()
+  }
+
+  /** The last argument of a call that waits. */
+  get #signal(): [AbortSignal?] {
+    return this.#controller ? [this.#controller.signal] : []
+  }
+
+  async #release(throws: boolean): Promise<void> {
     const { call, contenders, monitor, world } = this.#context
     const id = this.id
     const section = this.#section
@@ -125,12 +165,14 @@ export class LockCaller {
     const outcome = await (section?.outcome ?? call(id, "release", () => this.#client.release!(this.#handle)))
     this.isInDoubt ||= !outcome.ok
     if (!outcome.ok) world.note(() => `${id}: ${section ? "withLock" : "release"} ${described(outcome)}`)
+    if (this.#abortsAfterRelease) this.#abort()
   }
 
   async #acquire(method: "tryAcquire" | "acquire"): Promise<boolean> {
     const { call, world } = this.#context
     const called = world.now
-    const outcome = await call(this.id, method, () => this.#client[method]!())
+    const invoke = () => method === "acquire" ? this.#client.acquire!(...this.#signal) : this.#client.tryAcquire!()
+    const outcome = await call(this.id, method, invoke)
     world.note(() => `${this.id}: ${this.#isShared ? "shared." : ""}${method} ${described(outcome)}`)
     const { ok, value } = outcome
     if (!ok || (method === "tryAcquire" && (value ?? false) === false)) return false
@@ -144,14 +186,22 @@ export class LockCaller {
 
   /** Calls `withLock`, and returns when the critical section starts, or the call ends without it. */
   #enter(): Promise<boolean> {
-    const { call, monitor, world } = this.#context
+    const { call, isInProcess, monitor, world } = this.#context
     const id = this.id
     const called = world.now
     const end = Promise.withResolvers<void>()
     const entry = Promise.withResolvers<boolean>()
     let isAwaited = true
+    let hasGivenUp = false
     const section = (handle: unknown): Promise<void> => {
       world.note(`${id}: the ${this.#isShared ? "shared " : ""}critical section starts`)
+      // Over a network, a call that has failed may still take effect.
+      if (hasGivenUp && isInProcess) {
+        world.fail(
+          "cancellation",
+          `the critical section of ${id} starts at ${world.now} ms, after its withLock has ended`,
+        )
+      }
       if (!isAwaited) {
         // A section that is repeated, or runs after the call has ended, needs the lock too. It takes no time.
         const since = monitor.wasDisturbed(id, called) ? called : world.now
@@ -176,10 +226,11 @@ export class LockCaller {
           entry.reject(error)
           return end.promise
         }
-      }))
+      }, ...this.#signal))
     this.#section = { end, outcome }
     void outcome.then((ended) => {
       if (isAwaited) world.note(() => `${id}: withLock ${described(ended)}`)
+      hasGivenUp = isAwaited
       isAwaited = false
       entry.resolve(false)
     })

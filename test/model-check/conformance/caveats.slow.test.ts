@@ -91,7 +91,7 @@ it("an in-process lock does not exclude other programs, but passes as the store"
   const client = (mutex: Mutex) => ({ withLock: (section: any) => mutex.runExclusive(section) })
   await expect(checkLock({ sharedClient: true, store: () => ({}), client: () => client(new Mutex()) }, QUICK))
     .resolves.toMatchObject({ property: "mutualExclusion", report: expect.stringContaining("belongs in store") })
-  await assertLock({ sharedClient: false, store: () => new Mutex(), remote: { callbacks: false }, client }, QUICK)
+  await assertLock({ sharedClient: false, store: () => new Mutex(), inProcess: true, client }, QUICK)
 })
 
 it("a client may use a setImmediate that was saved earlier", async () => {
