@@ -31,7 +31,8 @@ interface Origin {
 
 /** What a search has learned about the promises of its checks. */
 class Habits {
-  needsWatching = true
+  /** Whether they drop any. The first execution whose checks end decides. */
+  dropsPromises: boolean | undefined
   /** The places that start work without end, such as a poller. */
   readonly endless = new Set<string>()
 }
@@ -60,7 +61,7 @@ export class DroppedPromises {
 
   /** Watches the code of the scenario until the result is disposed. A kit writes its own checks. */
   watch(): Disposable | undefined {
-    if (!this.#habits.needsWatching || this.#execution.kit !== undefined) return undefined
+    if (this.#habits.dropsPromises === false || this.#execution.kit !== undefined) return undefined
     this.#file = undefined
     const stop = promiseHooks.onInit((promise, parent) => this.#created(promise, parent))
     return { [Symbol.dispose]: () => stop() }
@@ -68,8 +69,13 @@ export class DroppedPromises {
 
   /** Waits for the dropped promises, and returns how they have ended. It gives up on work that does not end. */
   async outcomes(): Promise<ReadonlyArray<Dropped>> {
+    const outcomes = this.#started.length > 0 ? await this.#waitForAll() : []
+    if (!this.#execution.hasFailed) this.#habits.dropsPromises ??= outcomes.length > 0
+    return outcomes
+  }
+
+  async #waitForAll(): Promise<ReadonlyArray<Dropped>> {
     const { realTime, scenario } = this.#execution
-    if (this.#started.length === 0) return []
     const ended = new Map<Origin, Dropped>()
     const pending = new Set<Origin>()
     const follow = (promise: Promise<unknown>): Promise<unknown> | undefined => {
@@ -99,11 +105,6 @@ export class DroppedPromises {
     if (!this.#execution.hasFailed) { for (const { place } of pending) this.#habits.endless.add(place!) }
     // Background work may have stored a promise, and awaited it only later.
     return [...ended].filter(([{ consumers }]) => consumers === 0).map(([, outcome]) => outcome)
-  }
-
-  /** Spares later executions the hook, since the checks of this one have passed without dropping any promise. */
-  trust(): void {
-    this.#habits.needsWatching = false
   }
 
   #created(promise: Promise<unknown>, parent: Promise<unknown> | undefined): void {

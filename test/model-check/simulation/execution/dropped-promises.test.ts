@@ -1,3 +1,4 @@
+// oxlint-disable typescript/no-misused-promises -- the mistake under test
 import assert from "node:assert"
 import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
@@ -49,6 +50,16 @@ describe("a final check that drops a promise", () => {
     const { replay, violation } = await simulate(scenario)
     expect(violation).toMatchObject({ kind: "check", error: { code: "ERR_ASSERTION" } })
     expect(await simulate(scenario, { replay: replay! })).toMatchObject({ verdict: "violated" })
+  })
+
+  it("is still watched after an execution in which it drops none", async () => {
+    const { violation } = await simulate((world) => {
+      const isFirst = world.remote("list", async (name: string) => name === "a")
+      world.process("a", () => isFirst("a"))
+      const names = world.choose("names", [["a"], [], ["b"], []])
+      return () => names.forEach((name) => void slowly(() => isFirst(name)))
+    })
+    expect(violation).toMatchObject({ kind: "check" })
   })
 
   it.each<[string, (isFirst: IsFirst) => unknown]>([
