@@ -13,7 +13,7 @@
  */
 import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
 interface Write {

@@ -11,7 +11,8 @@
 import { withGuardedObject } from "./guarded-object.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { Transitions } from "./transitions.ts"
-import { type Entry, WitnessSearch } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
+import { WitnessSearch } from "./witness.ts"
 
 /**
  * The number of completed operations of each client.

@@ -10,7 +10,7 @@
  */
 import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
-import { type Entry, predecessorsIn } from "./witness.ts"
+import { type Entry, predecessorsIn } from "./entry-table.ts"
 
 /** The search gives up after this many dead ends without progress. */
 const MAX_DEAD_ENDS = 20_000

@@ -15,7 +15,7 @@
 import { partitionPoint } from "../model/values/lookup.ts"
 import type { GuardedObject } from "./guarded-object.ts"
 import { NONE, Transitions } from "./transitions.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 
 /** Each operation by which the longest run grows earns this many steps, up to a maximum. */
 const CREDIT = 128

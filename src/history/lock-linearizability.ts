@@ -6,7 +6,7 @@
  */
 import type { Locked, NondeterministicObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 import { type Block, orderBlocks, type ZoneVerdict } from "./zones.ts"
 
 /**

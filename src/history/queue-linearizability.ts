@@ -13,7 +13,7 @@ import { isBuiltIn } from "./built-in.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import { ValueInterner } from "./value-interner.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
 /** A queue element: the entries of its enqueue and, unless it is still queued, its dequeue. */

@@ -14,7 +14,7 @@
 import { isBuiltIn } from "./built-in.ts"
 import type { AnyObject } from "./guarded-object.ts"
 import { hasFields, ValueCodes } from "./registers.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
 /** The values of a dequeue that found the queue empty, and of one without a result. Other values are integers. */

@@ -9,7 +9,7 @@ import { QueryChangesState } from "./object-errors.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import { ValueInterner } from "./value-interner.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 
 /** An operation that the object declares a blind write (`overwrites`) depends on the previous state. */
 class KeepsState extends Data.TaggedError("KeepsState")<{ readonly operation: unknown }> {

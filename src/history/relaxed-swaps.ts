@@ -10,7 +10,8 @@
 import { isSameValue } from "../model/values/encoding.ts"
 import { type Access, RegisterTransitions } from "./register-transitions.ts"
 import { NONE } from "./transitions.ts"
-import { type Entry, WitnessSearch } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
+import { WitnessSearch } from "./witness.ts"
 import { addRead, type Block, initialBlock, orderBlocks, writeBlock } from "./zones.ts"
 
 /** Entries that conflict, given that the failed swaps wrote nothing. */

@@ -10,7 +10,7 @@
 import { encode } from "../model/values/encoding.ts"
 import { maximum, minimum } from "../model/values/extremes.ts"
 import { ANY_RESULT } from "./transitions.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
 /** The objects whose partitions are built-in grow-only sets. By identity, since a copy may behave differently. */

@@ -11,7 +11,7 @@
 import { partitionPoint } from "../model/values/lookup.ts"
 import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
-import type { Entry } from "./witness.ts"
+import type { Entry } from "./entry-table.ts"
 
 /**
  * A linearization, which includes pending entries only if they were observed; or entries whose results conflict. Their

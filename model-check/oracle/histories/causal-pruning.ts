@@ -5,7 +5,7 @@
  * @module
  */
 import { NONE, type Recorded, type Transitions } from "../../../src/history/transitions.ts"
-import type { Entry } from "../../../src/history/witness.ts"
+import type { Entry } from "../../../src/history/entry-table.ts"
 
 /** The position of a replica: its process's progress, the updates of others that it may still apply, and its state. */
 export interface ReplicaPosition {

@@ -9,7 +9,8 @@
  */
 import type { Recorded, Transitions } from "../../../src/history/transitions.ts"
 import { ValueInterner } from "../../../src/history/value-interner.ts"
-import type { Entry, SearchOutcome } from "../../../src/history/witness.ts"
+import type { Entry } from "../../../src/history/entry-table.ts"
+import type { SearchOutcome } from "../../../src/history/witness.ts"
 import { IsolatedReplica } from "./causal-pruning.ts"
 
 /** An update, with the vector clock of its process's replica when it was made. */

@@ -83,7 +83,7 @@ const jointly = (criterion: Criterion): Criterion => ({
   ...criterion,
   byPart: false,
   search: (transitions, { recorded, threads }, bytes) =>
-    new WitnessSearch(transitions, threads, bytes, recorded.map(({ operation }) => criterion.object.part?.(operation))),
+    new WitnessSearch(transitions, threads, { bytes, parts: recorded.map(({ operation }) => criterion.object.part?.(operation)) }),
 })
 
 /** A witness of several partitions together, if the fast path for registers finds one. */

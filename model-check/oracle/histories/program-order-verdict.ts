@@ -45,7 +45,7 @@ const briefOrder = (
   [{ bytes, hasTime }, { object }]: Group,
   threads: Threads["threads"],
 ): ReadonlyArray<number> | undefined => {
-  const search = new WitnessSearch(prunedTransitions(new Transitions(object), threads.flat()), threads, bytes)
+  const search = new WitnessSearch(prunedTransitions(new Transitions(object), threads.flat()), threads, { bytes })
   runWhile(search, Infinity, () => search.steps < BRIEF_STEPS + STEPS_PER_OPERATION * search.progress && hasTime())
   return search.ending === "found" ? search.order : undefined
 }

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { predecessorsIn } from "../../../src/history/witness.ts"
+import { predecessorsIn } from "../../../src/history/entry-table.ts"
 import type { Threads } from "./consistency.ts"
 import { completedAt, inInvocationOrder, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 

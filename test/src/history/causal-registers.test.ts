@@ -4,7 +4,7 @@ import { CausalSearch } from "../../../model-check/oracle/histories/causal-searc
 import { keyValueStore } from "../../../model-check/oracle/index.ts"
 import { checkCausalRegisters } from "../../../src/history/causal-registers.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
-import type { Entry } from "../../../src/history/witness.ts"
+import type { Entry } from "../../../src/history/entry-table.ts"
 import { reaching } from "../../support/reaching.ts"
 
 const step = fc.record({

@@ -3,7 +3,8 @@ import { it } from "vitest"
 import { mutex } from "../../../model-check/oracle/index.ts"
 import { checkLockHistory } from "../../../src/history/lock-linearizability.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
-import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
+import type { Entry } from "../../../src/history/entry-table.ts"
+import { WitnessSearch } from "../../../src/history/witness.ts"
 import { reaching } from "../../support/reaching.ts"
 
 /** One operation of an owner, with the pause before it and its duration. Acquires and releases mostly alternate. */

@@ -3,7 +3,8 @@ import { expect, it } from "vitest"
 import { judge, operationsOf, queue } from "../../../model-check/oracle/index.ts"
 import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queue-linearizability.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
-import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
+import type { Entry } from "../../../src/history/entry-table.ts"
+import { WitnessSearch } from "../../../src/history/witness.ts"
 import { reaching } from "../../support/reaching.ts"
 
 const when = fc.record({ invoked: fc.nat(20), lasts: fc.nat(8) })

@@ -11,7 +11,7 @@ import {
   sharedCounter,
 } from "../../../../model-check/oracle/index.ts"
 import { Transitions } from "../../../../src/history/transitions.ts"
-import type { Entry } from "../../../../src/history/witness.ts"
+import type { Entry } from "../../../../src/history/entry-table.ts"
 import type { SequentialObject } from "../../../../src/index.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
