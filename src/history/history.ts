@@ -8,10 +8,10 @@
  *
  * @module
  */
+import type { Entry } from "./entry-table.ts"
 import { withGuardedObject } from "./guarded-object.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { Transitions } from "./transitions.ts"
-import type { Entry } from "./entry-table.ts"
 import { WitnessSearch } from "./witness.ts"
 
 /**

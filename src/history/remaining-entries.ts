@@ -85,7 +85,9 @@ export class RemainingEntries {
     const stubborn = this.#stubborn(limit)
     for (let entry = from; entry !== sentinel; entry = next[entry]) {
       // A scan of the later threads and of the expired entries would take time in proportion to the history.
-      if (expires && (rank[entry] < completed ? earliestObserver[rank[entry]] > limit : this.#isExpired(entry, limit))) {
+      if (
+        expires && (rank[entry] < completed ? earliestObserver[rank[entry]] > limit : this.#isExpired(entry, limit))
+      ) {
         entry = this.#firstUnexpired(limit)
         if (entry === sentinel) break
       }

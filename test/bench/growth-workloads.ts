@@ -85,8 +85,8 @@ const BACKENDS = ["a", "b", "c"]
 const choices = (operation: any): ReadonlyArray<unknown> =>
   operation._tag === "Choose" ? ok(operation, ...[...BACKENDS, null].map((backend) => ({ backend }))) : ok(operation)
 
-/** The workloads, by title. */
-export const WORKLOADS: { readonly [title: string]: Workload } = {
+/** The workloads of objects that hold data. Only these are measured with timeouts, and at the weaker levels. */
+export const DATA_WORKLOADS: { readonly [title: string]: Workload } = {
   register: { object: made("register"), next: ({ index }) => readOrWrite(index), ...staleRegister },
   "compare-and-set, 5 values": { object: made("compare-and-set-register"), next: withFewValues, ...staleRegister },
   "store, 100 keys": {
@@ -112,9 +112,6 @@ export const WORKLOADS: { readonly [title: string]: Workload } = {
     next: () => oneOf<unknown>({ _tag: "Read" }, { _tag: "Add", amount: 1 }),
     ...staleRead({ _tag: "Read" }, { _tag: "Add", amount: 1 }),
   },
-  "queue, backlog": queueOf(withBacklog((index) => index + 1)),
-  "queue, backlog, 5 values": queueOf(withBacklog(() => below(5))),
-  "queue, 5 values": queueOf(() => below(5) < 2 ? { _tag: "Enqueue", value: below(5) } : { _tag: "Dequeue" }),
   "set, 100 values": {
     object: made("set"),
     next: () => ({ _tag: oneOf("Add", "Remove", "Has"), value: below(100) }),
@@ -142,6 +139,14 @@ export const WORKLOADS: { readonly [title: string]: Workload } = {
     interlude: [{ _tag: "Balances" }],
     wrong: ([{ balances }]) => ({ _tag: "BalancesOk", balances: { ...balances, 0: balances[0] + 1 } }),
   },
+}
+
+/** All workloads, by title. */
+export const WORKLOADS: { readonly [title: string]: Workload } = {
+  ...DATA_WORKLOADS,
+  "queue, backlog": queueOf(withBacklog((index) => index + 1)),
+  "queue, backlog, 5 values": queueOf(withBacklog(() => below(5))),
+  "queue, 5 values": queueOf(() => below(5) < 2 ? { _tag: "Enqueue", value: below(5) } : { _tag: "Dequeue" }),
   mutex: lockOf(made("mutex"), "Lock"),
   "mutex, TryLock": lockOf(made("mutex"), "TryLock"),
   "leased mutex": { ...lockOf(made("leased-mutex", LEASE), "TryLock"), system: made("mutex") },
@@ -204,12 +209,14 @@ export interface Shape {
   readonly isViolated: boolean
   /** The number of updates that a query may miss, as far as sequential consistency allows. */
   readonly lag?: number
+  /** The share of operations that time out. Half of them take effect, and the client continues under a new name. */
+  readonly timeouts?: number
 }
 
 /** The events of a workload. Each operation takes effect at a random time while it is pending. */
 export function* workloadEvents(
   { due, interlude, next, object: specification, results, system = specification, wrong }: Workload,
-  { clients, count, isViolated, lag = 0 }: Shape,
+  { clients, count, isViolated, lag = 0, timeouts = 0 }: Shape,
 ): Generator<HistoryEvent> {
   restartRandom()
   const object = compactFormOf(system)
@@ -241,7 +248,7 @@ export function* workloadEvents(
     }
     return outcome?.[1]
   }
-  let index = 0
+  let [index, names] = [0, clients]
   const turnOf = ({ last, owner }: typeof sessions[number]): Turn => ({
     index,
     count,
@@ -260,6 +267,9 @@ export function* workloadEvents(
         if (session.operation === undefined) continue
         index++
         yield { process, _tag: "Invoked", operation: session.operation }
+      } else if (timeouts > 0 && below(2 / timeouts) === 0) {
+        Object.assign(session, { owner: `p${names++}`, operation: undefined, result: undefined })
+        yield { process, _tag: "Unknown" }
       } else if (result === undefined) session.result = perform(session, operation, lag)
       else {
         Object.assign(session, { last: result, operation: undefined, result: undefined })
@@ -270,8 +280,8 @@ export function* workloadEvents(
   yield* until(0.9 * count)
   const right = interlude.map((operation) => perform(sessions[0], operation, 0))
   for (const [at, result] of (isViolated ? [...right.slice(0, -1), wrong(right)] : right).entries()) {
-    yield { process: "p0", _tag: "Invoked", operation: interlude[at] }
-    yield { process: "p0", _tag: "Ok", result }
+    yield { process: sessions[0].owner, _tag: "Invoked", operation: interlude[at] }
+    yield { process: sessions[0].owner, _tag: "Ok", result }
   }
   yield* until(count)
 }

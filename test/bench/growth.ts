@@ -2,7 +2,8 @@
  * `npm run bench -- growth [--only PATTERN] [--mode MODE]… [--clients N]… [--operations N] [--seconds N]`: how the cost of
  * checking a history grows with its length, for each built-in specification.
  *
- * A mode is `linearizable`, `online`, `sequential` or `causal`. At the two weaker levels, queries lag behind the updates.
+ * A mode is `linearizable`, `online`, `timeouts`, `sequential` or `causal`. The last three are for objects that hold data,
+ * and 2 % of their operations time out. At the two weaker levels, queries also lag behind the updates.
  * Each cell has the CPU seconds and the MB for `--operations` (100,000), and in parentheses their ratios to a tenth of that
  * length. Both are the worse of a correct history and one with a late violation. The MB are the growth of the peak resident
  * memory, history included; online, they are what the judge keeps. A check is stopped after `--seconds` (5) of CPU time.
@@ -13,12 +14,12 @@ import { execFileSync } from "node:child_process"
 import { parseArgs } from "node:util"
 import { type Consistency, judge, OnlineJudge, operationsOf } from "../../model-check/oracle/index.ts"
 import { columns } from "../../model-check/report/text/table.ts"
-import { type Shape, type Workload, workloadEvents, WORKLOADS } from "./growth-workloads.ts"
+import { DATA_WORKLOADS, type Shape, type Workload, workloadEvents, WORKLOADS } from "./growth-workloads.ts"
 
 const { values: flags } = parseArgs({
   options: {
     only: { type: "string", default: "" },
-    mode: { type: "string", multiple: true, default: ["linearizable", "online", "sequential", "causal"] },
+    mode: { type: "string", multiple: true, default: ["linearizable", "online", "timeouts", "sequential", "causal"] },
     clients: { type: "string", multiple: true, default: ["3", "30"] },
     operations: { type: "string", default: "100000" },
     seconds: { type: "string", default: "5" },
@@ -29,6 +30,7 @@ const { values: flags } = parseArgs({
 const [OPERATIONS, MILLISECONDS] = [Number(flags.operations), 1_000 * Number(flags.seconds)]
 /** The number of updates that a query may miss at the weaker levels. */
 const LAG = 3
+const TIMEOUTS = 0.02
 
 const cpuMilliseconds = (): number => {
   const { system, user } = process.cpuUsage()
@@ -68,8 +70,10 @@ const online = (workload: Workload, shape: Shape): Measurement => {
   return measurement
 }
 
-const offline = (workload: Workload, shape: Shape, consistency: Consistency, resident: number): Measurement => {
-  const events = Iterator.from(workloadEvents(workload, { ...shape, lag: consistency === "linearizable" ? 0 : LAG }))
+const offline = (workload: Workload, shape: Shape, mode: string, resident: number): Measurement => {
+  const consistency = (mode === "timeouts" ? "linearizable" : mode) as Consistency
+  const faults = { lag: consistency === "linearizable" ? 0 : LAG, timeouts: mode === "linearizable" ? 0 : TIMEOUTS }
+  const events = Iterator.from(workloadEvents(workload, { ...shape, ...faults }))
   const isTimed = "timed" in workload.object
   const history = operationsOf(isTimed ? events.map((event, at) => ({ ...event, milliseconds: at / 8 })) : events)
   globalThis.gc!()
@@ -86,7 +90,7 @@ const cell = (workload: Workload, mode: string, clients: number): string => {
   useCpuClock()
   const resident = process.memoryUsage.rss()
   const measure = (shape: Shape): Measurement =>
-    mode === "online" ? online(workload, shape) : offline(workload, shape, mode as Consistency, resident)
+    mode === "online" ? online(workload, shape) : offline(workload, shape, mode, resident)
   const worst: Array<Omit<Measurement, "verdict">> = []
   // The first round only compiles the code.
   for (const count of [OPERATIONS / 100, OPERATIONS / 10, OPERATIONS]) {
@@ -96,7 +100,7 @@ const cell = (workload: Workload, mode: string, clients: number): string => {
       if (verdict === "unknown") return `${isViolated ? "violation " : ""}undecided at ${count}`
       // A weaker level may allow the violation.
       const isWrong = verdict === "consistent"
-        ? isViolated && (mode === "linearizable" || mode === "online")
+        ? isViolated && mode !== "sequential" && mode !== "causal"
         : !isViolated
       if (isWrong) throw new Error(`the verdict is ${verdict} for ${count} operations`)
     }
@@ -114,7 +118,7 @@ const cell = (workload: Workload, mode: string, clients: number): string => {
 if (flags.cell !== undefined) console.log(cell(WORKLOADS[flags.cell], flags.mode[0], Number(flags.clients[0])))
 else {
   for (const mode of flags.mode) {
-    const rows = Object.entries(WORKLOADS)
+    const rows = Object.entries(mode === "linearizable" || mode === "online" ? WORKLOADS : DATA_WORKLOADS)
       .filter(([title]) => new RegExp(flags.only).test(title))
       // A lease needs real-time order, and the times of whole operations.
       .filter(([, { object }]) => mode === "linearizable" || !("timed" in object))

@@ -7,11 +7,11 @@ import { findMalformed, operationSchemasOf } from "../../../src/history/operatio
 import { encode } from "../../../src/model/values/encoding.ts"
 import type { Criterion, JudgedObject } from "./consistency.ts"
 import { conflictIn, type Core, coreOf, coreOfConflict, coreOfWindow, type Subproblem } from "./core.ts"
+import { twoHolders } from "./deciders/two-holders.ts"
+import { refutedWindow, type Window, WINDOW_STEPS } from "./deciders/window.ts"
 import type { InconsistentHistory } from "./history-verdict.ts"
 import { findHolder } from "./holder.ts"
 import { answerOf, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
-import { twoHolders } from "./two-holders.ts"
-import { refutedWindow, type Window, WINDOW_STEPS } from "./window.ts"
 
 /** The most operations that an explanation can list and stay readable. */
 const MAX_LISTED = 12

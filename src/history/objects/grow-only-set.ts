@@ -5,10 +5,10 @@
  */
 import { Schema } from "effect"
 import { encode } from "../../model/values/encoding.ts"
+import { asCollection } from "../collections.ts"
 import { withCompactForm } from "../compact-form.ts"
 import { Fingerprinted, ofText, withMember } from "../fingerprinted.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { growOnlySets } from "../set-linearizability.ts"
 import { withResultTags } from "./result-tags.ts"
 
 /**
@@ -65,8 +65,7 @@ const growOnlySetOver = <S>(
       return read.size === sizeOf(state) && Iterator.from(membersOf(state)).every((one) => read.has(one)) ? [state] : []
     },
   })
-  growOnlySets.add(object)
-  return object
+  return asCollection("grow-only-set", object)
 }
 
 /** The newest member of a set, which links to the others. */

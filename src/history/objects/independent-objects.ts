@@ -10,6 +10,7 @@ import { isSameInOrder } from "../../model/values/insertion-order.ts"
 import { show } from "../../model/values/show.ts"
 import { aliasingOf } from "../aliasing.ts"
 import { isBuiltIn, markBuiltIn } from "../built-in.ts"
+import { asCollection, collectionOf } from "../collections.ts"
 import { compactFormOf, hasCompactForm, withCompactForm } from "../compact-form.ts"
 import { dependsOnOrder, type GuardedObject } from "../guarded-object.ts"
 import { QueryChangesState } from "../object-errors.ts"
@@ -17,7 +18,6 @@ import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from 
 import { callPurely, type Method, type Outcome } from "../pure-call.ts"
 import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
-import { growOnlySets } from "../set-linearizability.ts"
 
 /**
  * An operation with the name of the {@link independentObjects | independent object} that it targets.
@@ -123,8 +123,10 @@ export const independentObjects = <S, Operation, Result>(
     ...(isRejection !== undefined && { isRejection }),
   }
   const schemas = operationSchemasOf(one)
-  /** Lifts the compact form and the schemas too. */
+  /** Lifts the compact form, the kind of collection and the schemas too. */
   const described = <O extends object>(object: O): O => {
+    const collection = collectionOf(one)
+    if (collection !== undefined) asCollection(collection, object)
     if (hasCompactForm(one)) withCompactForm(() => independentObjects(compactFormOf(one)), object)
     return schemas === undefined
       ? object
@@ -132,7 +134,7 @@ export const independentObjects = <S, Operation, Result>(
   }
   if ("step" in one) {
     const { locked, timed } = one
-    const lifted = described<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
+    return described<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
       ...same,
       ...(locked !== undefined && { locked }),
       ...(timed !== undefined && { timed }),
@@ -140,8 +142,6 @@ export const independentObjects = <S, Operation, Result>(
         call("step", (...inputs) => one.step(...inputs, answer, during), stateOf(states, operation), operation)
           .map((state) => withState(states, operation, state)),
     })
-    if (growOnlySets.has(one)) growOnlySets.add(lifted)
-    return lifted
   }
   const { isTooLate, overwrites, queued } = one
   const lifted = described<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({

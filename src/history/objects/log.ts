@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { encode } from "../../model/values/encoding.ts"
+import { asCollection } from "../collections.ts"
 import { withCompactForm } from "../compact-form.ts"
 import { Elements, Fingerprinted, withLast } from "../fingerprinted.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
@@ -58,7 +59,7 @@ const logOver = <S>(
 ): SequentialObject<S, LogOperation, LogResult> =>
   withOperationSchemas(
     { operations: LogOperation.cases, results: LogResult.cases },
-    {
+    asCollection<SequentialObject<S, LogOperation, LogResult>>("log", {
       initial: empty,
       isQuery: ({ _tag }) => _tag === "Read",
       isTooLate: (log, operation, result) =>
@@ -71,7 +72,7 @@ const logOver = <S>(
         operation._tag === "Append"
           ? [appended(log, operation), { _tag: "AppendOk", offset: lengthOf(log) }]
           : [log, { _tag: "ReadOk", values: entries(log, operation.from) }],
-    },
+    }),
   )
 
 /** The last entry of a log, which links to the others. */

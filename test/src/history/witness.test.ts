@@ -7,9 +7,9 @@ import {
   keyValueStore,
   queue,
 } from "../../../model-check/oracle/index.ts"
+import type { Entry } from "../../../src/history/entry-table.ts"
 import type { NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
-import type { Entry } from "../../../src/history/entry-table.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
 import { encode, register } from "../../../src/index.ts"
 import { reaching } from "../../support/reaching.ts"

@@ -257,16 +257,16 @@ describe("touchstone judge", () => {
   slow("exits with 2 when a limit is reached", async () => {
     const many = Array.from(
       { length: 40 },
-      (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Add", amount: 2 ** value } }),
+      (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Add", amount: 2 * 2 ** value } }),
     )
-    const responses = many.map((_, value) => event(`p${value}`, "Ok", { result: { _tag: "AddOk" } }))
-    // Each subset of the concurrent additions has its own sum, and only the final read refutes each order.
+    const responses = many.map((_, value) => event(`p${value}`, "Unknown", {}))
+    // Each subset of the additions has its own sum, and none of those is odd.
     const hard = file(
       "hard.jsonl",
       ...many,
       ...responses,
       event("q", "Invoked", { operation: { _tag: "Read" } }),
-      event("q", "Ok", { result: { _tag: "ReadOk", value: 0 } }),
+      event("q", "Ok", { result: { _tag: "ReadOk", value: 1 } }),
     )
     const { status, stdout } = await touchstone("judge", hard, "--as", "counter", "--max-seconds", "0.2")
     expect(status).toBe(2)

@@ -1,8 +1,8 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
+import { twoHolders } from "../../../../model-check/oracle/histories/deciders/two-holders.ts"
 import { timesOf } from "../../../../model-check/oracle/histories/recorded-times.ts"
-import { twoHolders } from "../../../../model-check/oracle/histories/two-holders.ts"
 import {
   consensus,
   explain,

@@ -513,7 +513,9 @@ export const bruteForce = (
           (one.outcome._tag === "Ok" && inProgramOrder(one, other) && !(isReadOnly(other) && time > 0)),
       })
     case "causal": {
-      const happened = [...answered, ...unknown].toSorted((one, other) => one.invoked - other.invoked)
+      const happened = history.filter(({ outcome }) => outcome._tag !== "Failed").toSorted((one, other) =>
+        one.invoked - other.invoked
+      )
       const processes = [...new Set(happened.map(({ process }) => process))]
       return agree(subject, processes.map((process) => [process, replicasOf(subject, happened, process)]), [])
     }

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest"
 import { CONSISTENCIES } from "../../../../model-check/oracle/histories/consistency.ts"
+import { checkCausalRegisters } from "../../../../model-check/oracle/histories/deciders/causal-registers.ts"
 import { judge, keyValueStore, operationsOf } from "../../../../model-check/oracle/index.ts"
-import { checkCausalRegisters } from "../../../../src/history/causal-registers.ts"
 import { register } from "../../../../src/index.ts"
 import { concurrentEvents } from "../../../bench/generated-histories.ts"
 
