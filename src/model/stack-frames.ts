@@ -38,5 +38,13 @@ export const parseStack = (stack: string): ReadonlyArray<StackFrame> =>
     return location === undefined ? [] : [{ path: nativePath(location), line: Number(line), column: Number(column) }]
   })
 
+/** Vitest transforms the files of a test, and applies its source maps only to the stacks that it prints itself. */
+export const sourceMapped = (stack: string): string => {
+  const { __vitest_worker__: worker } = globalThis as {
+    readonly __vitest_worker__?: { readonly onFilterStackTrace?: (stack: string) => string }
+  }
+  return worker?.onFilterStackTrace?.(stack) || stack
+}
+
 /** Whether a frame belongs to an installed package. */
 export const isInPackage = ({ path }: StackFrame): boolean => /[\\/]node_modules[\\/]/.test(path)

@@ -9,9 +9,12 @@
  *
  * @module
  */
-import { AsyncLocalStorage } from "node:async_hooks"
-import { channel } from "node:diagnostics_channel"
-import { EventLoop } from "./event-loop.ts"
+
+/** The assertions of `touchstone/testing` also run in browsers, where this module ties nothing to a test. */
+const node = globalThis.process?.getBuiltinModule === undefined ? undefined : globalThis.process
+const AsyncLocalStorage = node?.getBuiltinModule("node:async_hooks").AsyncLocalStorage
+// Captured now: a test may install fake timers later.
+const setImmediate = node?.getBuiltinModule("node:timers").setImmediate
 
 /** Runs when a test ends, which waits for it. It returns the messages that the test should show. */
 type Hook = (hasFailed: boolean) => Promise<ReadonlyArray<string>>
@@ -83,19 +86,19 @@ const suiteHooksOf = (suite: Task): SuiteHooks | undefined =>
   (globalThis as Vitest).__vitest_index__?.TestRunner?.getSuiteHooks(suite)
 
 /** The test or suite of Vitest that has started the running code. Vitest itself knows only the latest. */
-const caller = new AsyncLocalStorage<Task>()
+const caller = AsyncLocalStorage && new AsyncLocalStorage<Task>()
 
 /** The public `aroundEach` would change when a test's automatic fixtures start, so the hooks are added directly. */
 const followCallers = (suite: Task): void => {
   const own = suiteHooksOf(suite)
-  own?.aroundAll?.push((run) => caller.run(suite, run))
-  if (suite === suite.file) own?.aroundEach?.push((run, { task }) => caller.run(task, run))
+  own?.aroundAll?.push((run) => caller!.run(suite, run))
+  if (suite === suite.file) own?.aroundEach?.push((run, { task }) => caller!.run(task, run))
   for (const task of suite.tasks ?? []) if (task.tasks !== undefined) followCallers(task)
 }
 
 // The first search may already be too late, so this happens on import. A file has its hooks once it has been collected.
 const { __vitest_index__: vitest, __vitest_worker__: worker } = globalThis as Vitest
-const followFile = (): void => worker?.current && followCallers(worker.current.file)
+const followFile = (): void => caller && worker?.current && followCallers(worker.current.file)
 if (worker?.current?.file.result !== undefined) followFile()
 else if (worker?.filepath !== undefined) vitest?.beforeAll(followFile)
 
@@ -114,7 +117,7 @@ const runningBelow = (task: Task): ReadonlyArray<Test> => {
     else suiteHooksOf(task)?.afterAll.push(end)
   }
   const isInBody = task.tasks === undefined && task.result?.state === "run" && task.result.hooks?.beforeEach !== "run"
-  const isCalling = isInBody && (caller.getStore() ?? task) === task
+  const isCalling = isInBody && (caller?.getStore() ?? task) === task
   return [{ key: task, onEnd, isCalling, isSkipped: () => task.result?.state === "skip" }]
 }
 
@@ -123,7 +126,7 @@ const isAbandoned = ({ context, result, tasks }: Task): boolean =>
   tasks === undefined ? context.signal.aborted && result?.state !== "run" : result?.state === "fail"
 
 const runningInVitest = (file: Task): Running => {
-  const task = caller.getStore()
+  const task = caller?.getStore()
   return task !== undefined && isAbandoned(task) && !hooks.has(task) ? "failed" : runningBelow(file)
 }
 
@@ -145,14 +148,21 @@ const runningInJest = (handlers: NonNullable<Jest[typeof JEST_HANDLERS]>): Runni
 }
 
 /** `node:test` has the same context for a suite as for a test. Only the event of its start tells them apart. */
-const isInNodeSuite = new AsyncLocalStorage<boolean>()
+const isInNodeSuite = AsyncLocalStorage && new AsyncLocalStorage<boolean>()
 let hasNodeTests = false
-const nodeTestStart = channel<{ readonly type: string }, boolean>("tracing:node.test:start")
-nodeTestStart.bindStore(isInNodeSuite, ({ type }) => type === "suite")
-nodeTestStart.subscribe(() => hasNodeTests = true)
+const nodeTestStart = node?.getBuiltinModule("node:diagnostics_channel").channel<{ readonly type: string }, boolean>(
+  "tracing:node.test:start",
+)
+nodeTestStart?.bindStore(isInNodeSuite!, ({ type }) => type === "suite")
+nodeTestStart?.subscribe(() => hasNodeTests = true)
 
-/** Whether the program is no test file of Vitest, Jest or `node:test`. For the last, that is certain only at the exit. */
-export const isScript = (): boolean => worker === undefined && !(JEST_HANDLERS in globalThis) && !hasNodeTests
+/**
+ * Whether this is the main thread of a program that is no test file of Vitest, Jest or `node:test`. For the last, that is
+ * certain only at the exit.
+ */
+export const isScript = (): boolean =>
+  node?.getBuiltinModule("node:worker_threads").isMainThread === true && worker === undefined &&
+  !(JEST_HANDLERS in globalThis) && !hasNodeTests
 
 const runningInNode = (): Running => {
   const context = process.getBuiltinModule("node:test")?.getTestContext()
@@ -165,10 +175,11 @@ const runningInNode = (): Running => {
       // Node drops the error of a hook if its test has already failed.
       for (const message of messages) context.diagnostic(message)
     })
-  return [{ key: context.signal, onEnd, isCalling: context.name !== "<root>" && isInNodeSuite.getStore() !== true }]
+  return [{ key: context.signal, onEnd, isCalling: context.name !== "<root>" && isInNodeSuite?.getStore() !== true }]
 }
 
 const runningTests = (): Running => {
+  if (node === undefined) return []
   const { __vitest_worker__: { current } = {}, [JEST_HANDLERS]: handlers } = globalThis as Vitest & Jest
   if (current !== undefined) return runningInVitest(current.file)
   return handlers === undefined ? runningInNode() : runningInJest(handlers)
@@ -184,7 +195,7 @@ const hooksOf = ({ key, onEnd }: Test): Set<Hook> =>
         own.clear()
         messages.push(...(await Promise.all(ending)).flat())
         // A kit needs a turn to start its next search.
-        await new EventLoop().repeat(() => true)
+        await new Promise((resolve) => setImmediate!(resolve))
       }
       hooks.delete(key)
       return messages

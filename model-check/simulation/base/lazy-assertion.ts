@@ -7,10 +7,10 @@
  * @module
  */
 import { Effect } from "effect"
-import { isMainThread } from "node:worker_threads"
 import { type Awaitable, awaitable } from "../../../src/model/awaitable.ts"
+import { sourceMapped } from "../../../src/model/stack-frames.ts"
+import { userLocationOf } from "../../../src/model/user-code.ts"
 import { failTestAtEnd, isScript } from "./enclosing-test.ts"
-import { atPlace, captureLazily } from "./source-place.ts"
 
 /** The messages for the assertions of a script that have not started. */
 const unstarted = new Set<() => string>()
@@ -33,12 +33,14 @@ const watchExit = (): void => {
 
 /** Turns the Effect of the assertion `name` into an {@link Awaitable} that must be started. */
 export const lazyAssertion = (name: string) => <A, E, R>(effect: Effect.Effect<A, E, R>): Awaitable<A, E, R> => {
-  const origin = captureLazily()
-  const message = (): string =>
-    `${name}(…)${atPlace(origin.stack)} was never started, so it checked nothing; await it, or run it as an Effect`
+  const origin = new Error()
+  const message = (): string => {
+    const place = userLocationOf(Object.assign(new Error(), { stack: sourceMapped(origin.stack ?? "") }))
+    const call = place === undefined ? `${name}(…)` : `${name}(…) at ${place}`
+    return `${call} was never started, so it checked nothing; await it, or run it as an Effect`
+  }
   const withdraw = failTestAtEnd(message)
-  // A thread of a search loads the user's module only for its model.
-  if (isMainThread && isScript()) {
+  if (isScript()) {
     unstarted.add(message)
     watchExit()
   }

@@ -48,7 +48,7 @@ const IN_NODE =
 it("fails its own test under node:test", () => {
   const { stdout } = run({ "a.test.js": IN_NODE }, "--test-reporter=tap", "a.test.js")
   expect(stdout.match(/(?<=not ok \d+ - ).+/g)).toEqual([...FORGETFUL, "a suite"])
-  expect(stdout).toContain("holds(…) at a.test.js:4 was never started")
+  expect(stdout).toMatch(/holds\(…\) at .*a\.test\.js:4:\d+ was never started/)
 })
 
 it.each(["awaits", "no test"])("does not fail a file of node:test in which only %j is selected", (name) => {
@@ -75,6 +75,6 @@ const { action, always, model } = variables({ n: [0] })
 const idle = model({ name: "idle", initial: { n: 0 }, actions: { stay: action(() => ({ n: 0 })) }, properties: { ok: always(() => true) } })
 holds(idle), violates(idle, "ok"), fuzz(idle), checkSuite({}), conforms(idle, {}), holdsInSimulation(() => {})`,
   }, "a.js")
-  expect(stderr.match(/^\w+(?=\(…\) at a.js:7 was never started)/gm))
+  expect(stderr.match(/^\w+(?=\(…\) at .*a\.js:7:\d+ was never started)/gm))
     .toEqual(["holds", "violates", "fuzz", "checkSuite", "conforms", "holdsInSimulation"])
 })
