@@ -66,7 +66,7 @@ it("lets a sweeper behind world.remote find a fresh session fresh", async () => 
   expect(await client.zCard("sessions")).toBe(1)
 })
 
-it("lets the client of a marked database, but no wrapper of it, write at a later date", async () => {
+it("lets the client of a marked database, and a wrapper of it, write at a later date", async () => {
   const visiting = (store: { set: (key: string, date: number) => Promise<unknown> }): Scenario => (world) => {
     const redis = world.remote("redis", store)
     const visit = (): Promise<unknown> => redis.set("visit", Date.now())
@@ -74,5 +74,5 @@ it("lets the client of a marked database, but no wrapper of it, write at a later
   }
   expect(await outcomeOf(visiting(client))).toBe("holds")
   const wrapper = { set: (key: string, date: number) => client.set(key, date) }
-  await expect(outcomeOf(visiting(wrapper))).rejects.toThrow("at a future date")
+  expect(await outcomeOf(visiting(wrapper))).toBe("holds")
 })

@@ -31,6 +31,13 @@ export class Verbatim {
   }
 }
 
+/** Whether a value is a message that the server has sent unasked, in version 3. */
+export const isPush = (value: unknown): value is Verbatim =>
+  value instanceof Verbatim && value.bytes.toString("latin1", 0, 1) === ">"
+
+/** Whether a client's write starts with a command. */
+export const startsCommand = (chunk: string | Buffer): boolean => /^\*\d+\r\n\$\d/.test(String(chunk.slice(0, 16)))
+
 /** The value at a position and its end, if it is complete. */
 const decode = (bytes: Buffer, start: number): readonly [unknown, number] | undefined => {
   const type = bytes.toString("latin1", start, start + 1)
@@ -80,6 +87,11 @@ export const encode = (value: unknown, protocol: string): Buffer => {
 /** Splits a stream into values, or throws a {@link ProtocolError}. */
 export class Framer {
   #rest: Buffer = Buffer.alloc(0)
+
+  /** The start of the next value. */
+  get rest(): Buffer {
+    return this.#rest
+  }
 
   split(bytes: Buffer): Array<unknown> {
     const values: Array<unknown> = []

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { encode, Framer } from "../base/resp.ts"
+import { encode, Framer, startsCommand } from "../base/resp.ts"
 
 /** A socket, real or in memory. */
 interface Socket {
@@ -43,6 +43,16 @@ const requestsIn = (chunk: unknown): ReadonlyArray<{ readonly type: string; read
   return requests
 }
 
+/** The first message to PostgreSQL has its length, and then version 3 or a request for TLS or for a cancellation. */
+const isLogin = (chunk: Buffer): boolean =>
+  chunk.length >= 8 && chunk.readInt32BE() === chunk.length && [3, 1234].includes(chunk.readInt16BE(4))
+
+/** Whether a write starts a login or a request of either server. */
+export const isForDatabase = (chunk: unknown): boolean =>
+  Buffer.isBuffer(chunk)
+    ? startsCommand(chunk) || isLogin(chunk) || requestsIn(chunk) !== undefined
+    : typeof chunk === "string" && startsCommand(chunk)
+
 /** The function of the option `onread`, which postgres.js uses. With it, data bypasses the stream. */
 export const onReadOf = (socket: Socket): { readonly key: symbol; readonly callback: Function } | undefined => {
   const key = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "kBufferCb")
@@ -52,7 +62,7 @@ export const onReadOf = (socket: Socket): { readonly key: symbol; readonly callb
 
 const repliesOfRedis = (socket: Socket, chunk: unknown, error: Error): Array<Buffer> | undefined => {
   if (typeof chunk !== "string" && !Buffer.isBuffer(chunk)) return undefined
-  if (!framers.has(socket) && !/^\*\d+\r\n\$\d/.test(String(chunk))) return undefined
+  if (!framers.has(socket) && !startsCommand(chunk)) return undefined
   const failure = encode(new Error(`ERR ${error.message.replaceAll(/\s+/g, " ")}`), "2")
   return framers.getOrInsertComputed(socket, () => new Framer()).split(Buffer.from(chunk)).map(() => failure)
 }

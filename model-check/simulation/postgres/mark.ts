@@ -63,3 +63,10 @@ export const requireMarkOfTarget = async (client: Client, tokens: Tokens): Promi
       `data, correct the name. Otherwise mark it where you create it: ${markOf(database.name)}`,
   )
 }
+
+const IDENTITY = `select concat_ws(' ', extract(epoch from pg_postmaster_start_time()), oid) as identity
+  from pg_catalog.pg_database where datname = current_database()`
+
+/** Identifies a client's database until its server restarts, through any address. */
+export const identityOf = async (client: Client): Promise<string> =>
+  (await rowsOf<{ identity: string }>(client, IDENTITY))[0].identity

@@ -13,10 +13,12 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { outside } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
 import { invalid } from "../base/simulation-error.ts"
+import { SharedResets } from "../control/shared-resets.ts"
 import type { Knowledge } from "../scheduling/facts.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
 import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { NO_TIMEOUTS } from "./guardian.ts"
+import { identityOf } from "./mark.ts"
 import { retireName, sessionsNamed, takeName } from "./presence.ts"
 
 /**
@@ -117,7 +119,7 @@ export class Registration {
     const registrations = this.#all.joined
     if (registrations.size < MAX_REGISTRATIONS) registrations.add(this)
     if (registrations.has(this) && this.#joining === undefined) {
-      this.#joining = this.#announce("runs").catch(ignore)
+      this.#joining = this.#announce("runs").then(() => this.#identify()).catch(ignore)
       void this.#leaveIfInTheWay()
     }
     return this.#joining ?? Promise.resolve()
@@ -196,6 +198,10 @@ export class Registration {
     }
   }
 
+  async #identify(): Promise<void> {
+    this.#fixture.part(SharedResets).use(await identityOf(this.#pool))
+  }
+
   async #announce(state: State): Promise<void> {
     this.#state = state
     const renew = (): unknown => this.#client && this.#send(() => "select").catch(ignore)
@@ -217,7 +223,7 @@ export class Registration {
       const [, id, state] = name.split(" ")
       const overlaps = own === undefined || (TABLES.exec(query)?.[1].split(" ").some((hash) => own.has(hash)) ?? true)
       if (!overlaps || id === this.#all.id) return []
-      if (state === "resets") this.#fixture.hasMetReset = true
+      if (state === "resets") this.#fixture.part(SharedResets).meetOther()
       return [{ id, state: state as State }]
     })
   }

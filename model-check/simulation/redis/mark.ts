@@ -10,8 +10,20 @@ import { notDisposable } from "../control/disposable.ts"
 import { nameOf } from "./commands.ts"
 import type { Command, Wire } from "./driver.ts"
 
+type Sender = Pick<Wire, "send">
+
+const databaseIn = (clientInfo: unknown): string => String(/ db=(\d+)/.exec(String(clientInfo))?.[1])
+
+/** Identifies a connection's database until its server restarts, through any address. */
+export const identityOf = async (wire: Sender): Promise<string> => {
+  const [client, server] = await wire.send([{ args: ["CLIENT", "INFO"] }, { args: ["INFO", "server"] }])
+  // A user may lack the right to run INFO.
+  const [id] = /run_id:\w+/.exec(String(server)) ?? /laddr=\S+/.exec(String(client)) ?? []
+  return `${id} ${databaseIn(client)}`
+}
+
 /** The numbers of the marked databases. It rejects unless the connection's own is among them. */
-export const marksOf = async (wire: Wire): Promise<ReadonlyArray<string>> => {
+export const marksOf = async (wire: Sender): Promise<ReadonlyArray<string>> => {
   const [client, users] = await wire.send([{ args: ["CLIENT", "INFO"] }, { args: ["ACL", "USERS"] }])
   // The test has closed its own connection, so no command can follow.
   if (!users) return []
@@ -23,7 +35,7 @@ export const marksOf = async (wire: Wire): Promise<ReadonlyArray<string>> => {
     )
   }
   const marks = [users].flat().flatMap((user) => /^disposable_(\d+)$/.exec(String(user))?.[1] ?? [])
-  const database = String(/ db=(\d+)/.exec(String(client))?.[1])
+  const database = databaseIn(client)
   if (marks.includes(database)) return marks
   const user = `disposable_${database}`
   throw notDisposable(`database ${database} of Redis`, {
@@ -48,6 +60,13 @@ export const refusalOfCommand = (name: string, database: string): SimulationErro
     `${name} can reach database ${database} of Redis, which is not marked as disposable; ` +
       `${REMEDIES[name] ?? "use only databases that you have marked"}, or give the test a server of its own`,
   )
+
+/** A database that has keys and no mark. */
+export const unmarkedWithKeys = async (wire: Sender, marks: ReadonlyArray<string>): Promise<string | undefined> => {
+  const [keyspace] = await wire.send([{ args: ["INFO", "keyspace"] }])
+  if (isError(keyspace)) throw keyspace
+  return String(keyspace).match(/(?<=db)\d+(?=:keys=[1-9])/g)?.find((database) => !marks.includes(database))
+}
 
 /** Matches a call in Lua, unless it names a command that stays in its database. */
 const MAY_LEAVE = /\.\s*p?call\b(?!\s*\(\s*(["'])(?!(?:select|move|copy|swapdb|flushall)\1)[\w.]+\1\s*[,)])/i
@@ -77,9 +96,7 @@ export const checkFunctions = async (
     const [name, first] = [nameOf(command), String(command.args[1])]
     const isFlush = name === "FUNCTION" && first.toUpperCase() === "FLUSH"
     if (!isFlush && name !== "FCALL") continue
-    const [keyspace] = await wire.send([{ args: ["INFO", "keyspace"] }])
-    if (isError(keyspace)) throw keyspace
-    const other = String(keyspace).match(/(?<=db)\d+(?=:keys=[1-9])/g)?.find((database) => !marks.includes(database))
+    const other = await unmarkedWithKeys(wire, marks)
     if (other === undefined) return
     if (isFlush) throw refusalOfCommand("FUNCTION FLUSH", other)
     if (await mayLeave(wire, first, batch)) throw refusalOfCommand(name, other)

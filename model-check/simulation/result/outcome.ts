@@ -76,9 +76,9 @@ export const combined = (findings: Findings, outcome: Outcome): Findings => {
   return withResult(withVerdict(findings, outcome), splitWrites ? { splitWrites } : {})
 }
 
-/** Throws if the last restoration has left a database changed, unless that would hide a failed execution. */
-const requireReset = (findings: Findings, all: ReadonlyArray<Fixture>): Findings => {
-  const error = all.find(({ resetError }) => resetError !== undefined)?.resetError
+/** Throws if the state of a database rules out a pass, unless that would hide a failed execution. */
+const requireSoundData = (findings: Findings, all: ReadonlyArray<Fixture>): Findings => {
+  const error = all.find(({ dataError }) => dataError !== undefined)?.dataError
   if (error === undefined || findings.isSuspect || findings.result.verdict === "violated") return findings
   throw error
 }
@@ -91,7 +91,7 @@ export const withFixtures = async (outcome: Promise<Findings>, all: ReadonlyArra
   await outcome.catch(() => {})
   const edited = [...new Map(all.flatMap((fixture) => [...fixture.edited])).values()]
   const added = [...new Map(all.flatMap(({ warnings }) => warnings).map((one) => [one.message, one])).values()]
-  const findings = await outcome.then((found) => requireReset(found, all)).catch((error: unknown) => {
+  const findings = await outcome.then((found) => requireSoundData(found, all)).catch((error: unknown) => {
     // A skipped clean-up is then the likely cause.
     const isUnrepeatable = error instanceof SimulationError && error.reason === "unrepeatable"
     for (const { kind, message } of added) {

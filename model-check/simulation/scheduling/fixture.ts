@@ -35,10 +35,8 @@ export class Fixture {
   readonly cleanups: Array<() => Promise<void>> = []
   /** What the cleanups have to say about the user's data. */
   readonly warnings: Array<SimulationWarning> = []
-  /** Why the last restoration of a database has failed. */
-  resetError: Error | undefined
-  /** Whether it has found another simulation resetting its database. */
-  hasMetReset = false
+  /** Why the state of a database rules out a pass, such as a last restoration that has failed. */
+  dataError: Error | undefined
   /** Whether a setup has run to its end. */
   hasSetUp = false
   readonly #parts = new Map<unknown, unknown>()

@@ -39,6 +39,11 @@ export const encode = (messages: ReadonlyArray<Message>): Buffer =>
 export class Framer {
   #rest: Buffer = Buffer.alloc(0)
 
+  /** The start of the next message. */
+  get rest(): Buffer {
+    return this.#rest
+  }
+
   split(bytes: Buffer): Array<Message> {
     const messages: Array<Message> = []
     for (this.#rest = Buffer.concat([this.#rest, bytes]); this.#rest.length >= 5;) {

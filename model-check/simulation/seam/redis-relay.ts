@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net"
 import type { Actor } from "../base/actor.ts"
-import { encode, Framer, Verbatim } from "../base/resp.ts"
+import { encode, Framer, isPush } from "../base/resp.ts"
 import { backendOf, clockObserver } from "../redis/attachment.ts"
 import { nameOf } from "../redis/commands.ts"
 import type { Wire } from "../redis/driver.ts"
@@ -21,8 +21,7 @@ const wireOn = (socket: Socket, deliver: (bytes: Buffer) => void): Wire => {
   const waiting: Array<(reply: unknown) => void> = []
   socket.on("close", () => waiting.splice(0).forEach((resolve) => resolve(null))).on("data", (bytes: Buffer) => {
     for (const reply of framer.split(bytes)) {
-      const isPush = reply instanceof Verbatim && reply.bytes.toString("latin1", 0, 1) === ">"
-      if (isPush || waiting.length === 0) deliver(encode(reply, "2"))
+      if (isPush(reply) || waiting.length === 0) deliver(encode(reply, "2"))
       else waiting.shift()!(reply)
     }
   })

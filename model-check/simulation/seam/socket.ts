@@ -5,7 +5,9 @@
  */
 import type { Socket } from "node:net"
 import { outside } from "../base/actor.ts"
+import { ownSockets } from "../control/disposable.ts"
 
+/** A write in the buffer of a socket. */
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding }
 
 /** Receives what a client does to its socket. */
@@ -15,7 +17,9 @@ interface Sink {
   destroyed(): void
 }
 
-const bytesOf = ({ chunk, encoding }: Chunk): Buffer => typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk
+/** The bytes of a write. */
+export const bytesOf = ({ chunk, encoding }: Chunk): Buffer =>
+  typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk
 
 /** Replaces the methods of a socket that would use its handle. */
 export class MemorySocket {
@@ -81,6 +85,7 @@ export class MemorySocket {
     const fail = (error: Error): void => this.destroy(error)
     this.#real ??= outside(() =>
       open().then((real) => {
+        ownSockets.delete(real)
         real.removeAllListeners("data").on("data", (data: Buffer) => this.push(data))
         return real.on("end", () => this.push(null)).on("error", fail)
       }, fail)

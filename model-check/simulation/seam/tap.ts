@@ -29,7 +29,11 @@ export interface Relays {
 const tapped = new WeakSet<Socket>()
 
 /** Diverts the data that a socket receives, and returns the function that gives data to its client. */
-const divert = (socket: Socket, interception: Interception, receive: (bytes: Buffer | null) => void) => {
+export const divert = (
+  socket: Socket,
+  interception: Interception,
+  receive: (bytes: Buffer | null) => void,
+): (bytes: Buffer | null) => unknown => {
   const push = socket.push.bind(socket)
   interception.replace(socket, "push", (bytes: Buffer | null) => (receive(bytes), true))
   const onRead = onReadOf(socket)

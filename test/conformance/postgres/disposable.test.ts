@@ -118,14 +118,11 @@ describe("an unmarked database is rejected", () => {
     await assertRefused(simulate(failing("dev"), { ...LIMITS, replay: replay! }))
   })
 
-  it("if the simulation cannot log in to see the mark, although the test's own client can", () =>
-    assertRefused(
-      simulate(async (world) => {
-        world.server(urlOf("dev", "nobody"))
-        await dev.query(CLEAR)
-      }, LIMITS),
-      `role "nobody" does not exist`,
-    ))
+  it("on the test's own client, even if the simulation could not log in", () =>
+    assertRefused(simulate(async (world) => {
+      world.server(urlOf("dev", "nobody"))
+      await dev.query(CLEAR)
+    }, LIMITS)))
 })
 
 describe("assertDisposable", () => {

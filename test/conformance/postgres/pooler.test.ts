@@ -11,6 +11,7 @@ import { simulate, type World } from "../../../model-check/simulation/index.ts"
 import { poolerOf, postgresServer } from "../servers/postgres.ts"
 import type { Server } from "../servers/server.ts"
 import { LIMITS } from "./database.ts"
+import { environmentOfEarlierRun } from "./searching-program.ts"
 
 const used = new AsyncDisposableStack()
 let server: Server
@@ -41,6 +42,7 @@ it("leaves no session of a killed test behind, and the next simulation restores 
   const child = spawn(process.execPath, ["--input-type=module", "-e", program], {
     cwd: import.meta.dirname,
     stdio: "inherit",
+    env: environmentOfEarlierRun(),
   })
   expect(await once(child, "exit")).toEqual([null, "SIGKILL"])
   // An idle backend of the pooler may keep a name that expires.

@@ -6,22 +6,36 @@
 import { createClient } from "@redis/client"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { writeSync } from "node:fs"
+import { mkdtempDisposableSync, writeSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Client } from "pg"
 import { outside } from "../../../model-check/simulation/base/actor.ts"
-import { type ServerOptions, simulate } from "../../../model-check/simulation/index.ts"
+import { type ServerOptions, simulate, type SimulationResult } from "../../../model-check/simulation/index.ts"
+
+/** A program with this environment stands for an earlier run of the tests, so this one must not see its resets. */
+export const environmentOfEarlierRun = (): NodeJS.ProcessEnv => {
+  const folder = mkdtempDisposableSync(join(tmpdir(), "earlier-run-"))
+  process.once("exit", folder.remove)
+  return { ...process.env, TMPDIR: folder.path }
+}
 
 /** Resolves once an execution has sent a request to PostgreSQL or Redis, after a minute of virtual time, and passed. */
 export const searchInProgram = async (url: string, options: ServerOptions, request: string) => {
   const child = spawn(process.execPath, [import.meta.filename, url, JSON.stringify(options), request], {
     stdio: ["ignore", "pipe", "inherit"],
+    env: environmentOfEarlierRun(),
   })
   const exit = once(child, "exit")
   await Promise.race([once(child.stdout, "data"), exit.then(() => Promise.reject(new Error("the program has ended")))])
   const kill = async (signal: NodeJS.Signals = "SIGKILL"): Promise<void> => void await (child.kill(signal), exit)
   return { kill, [Symbol.asyncDispose]: () => kill() }
 }
+
+/** The verdict, or `shared` if the simulation would have passed but for the reset of another. */
+export const outcomeInTurn = (result: Promise<SimulationResult>): Promise<string> =>
+  result.then(({ verdict }) => verdict, ({ message }) => message.replace(/^Another simulation has reset .*/, "shared"))
 
 const send = async (url: string, request: string): Promise<unknown> => {
   if (url.startsWith("redis")) return (await createClient({ url }).connect()).sendCommand(request.split(" "))

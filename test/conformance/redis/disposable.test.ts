@@ -50,7 +50,7 @@ describe("an unmarked database is rejected", () => {
       world.process("a", () => {})
     }, LIMITS)))
 
-  it("by world.remote with the setup's own client, although another declaration then restarts the setup", () =>
+  it("by world.remote with the setup's own client, beside a declared server", () =>
     assertRefused(simulate(async (world) => {
       const client = await connect(0)
       world.teardown(() => client.destroy())
@@ -97,30 +97,16 @@ describe("an unmarked database is rejected", () => {
     })))
 })
 
-it("the check of the marks closes the clients of an interrupted setup, but not a shared one", async () => {
-  const created: Array<Client> = []
-  const { verdict } = await simulate(async (world) => {
-    world.redis(marked, { name: "shared" })
-    for (const name of ["first", "second"]) {
-      created.push(await connect(2))
-      world.redis(created.at(-1)!, { name })
-    }
-    const own = created.slice(-2)
-    world.teardown(() => Promise.all(own.map((client) => client.close())))
+it("runs no setup again to check the mark", async () => {
+  let [started, finished] = [0, 0]
+  await simulate((world) => {
+    started++
+    world.redis(marked)
+    world.server(urlOf(2), { name: "declared" })
     world.process("a", () => marked.get("key"))
+    finished++
   }, LIMITS)
-  expect([verdict, created.filter(({ isOpen }) => isOpen).length, marked.isOpen]).toEqual(["holds", 0, true])
-})
-
-it("the check of the marks closes no shared client of a setup that chooses among several", async () => {
-  const pair = await Promise.all([connect(2), connect(2)])
-  onTestFinished(() => pair.forEach((client) => client.destroy()))
-  const { verdict } = await simulate((world) => {
-    const clients = world.choose("servers", [1, 2]) === 1 ? [marked] : pair
-    clients.forEach((client, at) => world.redis(client, { name: `redis${at}` }))
-    world.process("a", () => clients[0].get("key"))
-  }, LIMITS)
-  expect([verdict, ...pair.map(({ isOpen }) => isOpen)]).toEqual(["holds", true, true])
+  expect(started).toBe(finished)
 })
 
 describe("assertDisposable", () => {

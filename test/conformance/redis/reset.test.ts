@@ -11,7 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS } from "../postgres/database.ts"
-import { searchInProgram } from "../postgres/searching-program.ts"
+import { outcomeInTurn, searchInProgram } from "../postgres/searching-program.ts"
 import { redisServer } from "../servers/redis.ts"
 import { forwarder } from "./forwarder.ts"
 
@@ -102,21 +102,21 @@ it("leaves the databases alone that no simulated client uses", async () => {
   expect(Number(await other.get("setups"))).toBeGreaterThanOrEqual(executions)
 })
 
-it("lets concurrent simulations take turns", async () => {
-  const results = await Promise.all([1, 2, 3].map(() => simulate(increments(true), OPTIONS)))
-  expect(results.map(({ verdict }) => verdict)).toEqual(["holds", "holds", "holds"])
-  expect(results.filter(({ warnings }) => warnings?.[0].kind === "concurrentReset").length).toBeGreaterThanOrEqual(2)
+it("lets concurrent simulations take turns, of which the later ones cannot pass", async () => {
+  const outcomes = await Promise.all([1, 2, 3].map(() => outcomeInTurn(simulate(increments(true), OPTIONS))))
+  expect(outcomes.toSorted().join()).toMatch(/^(?:holds|shared),shared,shared$/)
   expect(await state()).toEqual(before)
 })
 
 it("does not deadlock with a simulation that declares the same databases in the opposite order", async () => {
   const other = url.replace(/2$/, "4")
-  const verdictOf = async (first: string, second: string): Promise<string> =>
-    (await simulate((world) => {
+  const outcomeOf = (first: string, second: string): Promise<string> =>
+    outcomeInTurn(simulate((world) => {
       world.server(first, { reset: true })
       return increments(true, undefined, second)(world)
-    }, OPTIONS)).verdict
-  expect(await Promise.all([verdictOf(url, other), verdictOf(other, url)])).toEqual(["holds", "holds"])
+    }, OPTIONS))
+  const outcomes = await Promise.all([outcomeOf(url, other), outcomeOf(other, url)])
+  expect(outcomes.toSorted().join()).toMatch(/^(?:holds|shared),shared$/)
   expect(await state()).toEqual(before)
 })
 

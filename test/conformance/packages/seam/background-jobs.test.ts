@@ -5,16 +5,18 @@
  */
 import * as fc from "fast-check"
 import { existsSync, rmSync } from "node:fs"
+import { get } from "node:http"
 import { join } from "node:path"
 import { runInThisContext } from "node:vm"
 import { Client, Pool } from "pg"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import {
   type Scenario,
   simulate,
   type SimulationOptions,
   type World,
 } from "../../../../model-check/simulation/index.ts"
+import { bodyOf, listening } from "../../../model-check/simulation/loopback.ts"
 import { project } from "../../../model-check/simulation/project.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { LIMITS } from "../../postgres/database.ts"
@@ -156,7 +158,10 @@ describe("a retention job", () => {
     expect(outcome).toMatch(/^violated/)
   })
 
-  it("does not reach an undeclared server that only the job calls", async () => {
+  it("does not reach an unmarked server that only the job calls", async () => {
+    const mark = (comment: string) => real.sql.query(`comment on database postgres is ${comment}`)
+    await mark("null")
+    onTestFinished(async () => void await mark("'disposable'"))
     const outcome = await outcomeOf((world) => {
       world.server(real.redisUrl)
       const store = world.remote("store", async (before: number) => {
@@ -167,7 +172,7 @@ describe("a retention job", () => {
       every(DAY, async () => void await store(Date.now() - HOUR))
       world.runFor(DAY)
     })
-    expect(outcome).toMatch(/^escaped: the code reaches 127.0.0.1:\d+ at a future date.*world\.server/)
+    expect(outcome).toMatch(/^invalid: .* the database postgres, which is not marked as disposable/)
   })
 
   it("deletes no file before the error", async () => {
@@ -209,17 +214,21 @@ describe("a process that polls with its own interval", () => {
       const timer = setInterval(() => (clearInterval(timer), resolve(poll())), period)
     })
 
-  it.each(["directly", "through a handler"])("reaches an undeclared server %s, but not after a minute", async (how) => {
-    const after = (period: number): Promise<string> =>
-      outcomeOf((world) => {
-        const store = world.remote("store", { count })
-        const request = world.fetch(async () => Response.json(await store.count()))
-        const poll = (): Promise<unknown> => how === "directly" ? store.count() : request("http://shop.test")
-        world.process("ann", () => poll().then(polling(period, () => (Date.now(), poll()))))
-      })
-    expect(await after(HOUR)).toMatch(/^escaped: the code reaches /)
-    expect(await after(60_000)).toMatch(/^holds/)
-  })
+  it.each(["directly", "through a handler"])(
+    "reaches a server without a mark %s, but not after a minute",
+    async (how) => {
+      await using server = await listening()
+      const after = (period: number): Promise<string> =>
+        outcomeOf((world) => {
+          const store = world.remote("store", { count: () => bodyOf(get(server.origin, { agent: false })) })
+          const request = world.fetch(async () => Response.json(await store.count()))
+          const poll = (): Promise<unknown> => how === "directly" ? store.count() : request("http://shop.test")
+          world.process("ann", () => poll().then(polling(period, () => (Date.now(), poll()))))
+        })
+      expect(await after(HOUR)).toMatch(/^escaped: the code reaches /)
+      expect(await after(60_000)).toMatch(/^holds/)
+    },
+  )
 
   it("needs no world.runFor", async () => {
     const outcome = await outcomeOf((world) => {

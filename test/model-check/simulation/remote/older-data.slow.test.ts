@@ -72,7 +72,7 @@ describe("an undeclared server behind a remote", () => {
 
   const refusal = (port: number): object => ({
     reason: "escaped",
-    message: expect.stringMatching(`reaches 127.0.0.1:${port} at a future date.*world.server before.*fake.*maxDelay`),
+    message: expect.stringMatching(`reaches 127.0.0.1:${port} at a future date.*fake.*maxDelay`),
   })
 
   it.each(["a process", "the final check"])("gets no request of %s after more than a minute", async (by) => {
