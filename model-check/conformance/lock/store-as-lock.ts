@@ -8,7 +8,7 @@ import { SimulationError } from "../../simulation/index.ts"
 import { exploreInKit } from "../../simulation/simulate.ts"
 import { type KitScenario, SEARCH_LIMITS } from "../kit/kit.ts"
 import { StoreConnector } from "../kit/store-connector.ts"
-import { type AnyLockSubject, type LockFeatures, needsRelease } from "./lock-subject.ts"
+import type { AnyLockSubject, LockFeatures } from "./lock-subject.ts"
 
 /** For the report of such a test. The network may also be the cause of its failure. */
 export const IF_IN_PROCESS =
@@ -18,8 +18,8 @@ const isInTransaction = ({ agenda, openCalls }: Execution): boolean =>
   openCalls.values().some(({ nested }) => nested > 0) && agenda.events.some(({ kind }) => kind === "request")
 
 /**
- * Whether the store may be the lock itself: it is in memory, and has `callbacks: false` although it gets no function
- * other than a critical section. A fake database has that option for its transactions.
+ * Whether the store may be the lock itself: it is in memory, and has `callbacks: false`. A fake database has that option
+ * too, but its client takes the lock by a request within a transaction.
  *
  * @param used - the connector of the finished search.
  * @param alone - returns the scenario of a single client.
@@ -30,22 +30,22 @@ export const mayBeTheLock = async (
   used: StoreConnector,
   alone: (connector: StoreConnector) => KitScenario<string>,
 ): Promise<boolean> => {
-  const { callbacks, ...others } = remote ?? {}
-  if (inProcess !== undefined || callbacks !== false || used.hasKnownClient || methods[0] === "isHeld") return false
-  // A client with `release` has no section to pass. Without the option, any function that it passes is an error.
-  const connector = new StoreConnector(needsRelease(methods) ? others : remote)
+  const isCandidate = methods[0] === "isHeld"
+  if (inProcess !== undefined || remote?.callbacks !== false || used.hasKnownClient || isCandidate) return false
+  const connector = new StoreConnector(remote)
   connector.usesEffects = used.usesEffects
   let isDatabase = false
   try {
-    const { result } = await exploreInKit((world) => {
+    await exploreInKit((world) => {
       const execution = currentExecution()
-      world.invariant(
-        "none",
-        () => void (isDatabase ||= execution.population.hasRealServer || isInTransaction(execution)),
-      )
-      return alone(connector)(world, () => {})
+      // A later request may be the release, at the end of a critical section.
+      let wasGranted = false
+      world.invariant("none", () => {
+        isDatabase ||= execution.population.hasRealServer || (!wasGranted && isInTransaction(execution))
+      })
+      return alone(connector)(world, (reached) => void (wasGranted ||= reached === "success"))
     }, { ...SEARCH_LIMITS, maxExecutions: 1 })
-    return !isDatabase && !(result.violation?.error instanceof SimulationError)
+    return !isDatabase
   } catch (error) {
     if (error instanceof SimulationError) return false
     throw error

@@ -143,6 +143,23 @@ describe("a store with callbacks: false", () => {
     },
   )
 
+  it.each<[string, (mutex: Permits) => object]>([
+    ["acquire holds a section open", (mutex) => ({
+      acquire: () => new Promise((grant) => mutex.run(() => new Promise<void>(grant))),
+      release: (end: () => void) => end(),
+    })],
+    ["acquire passes a callback", (mutex) => ({
+      acquire: () => new Promise<void>((grant) => mutex.enter(async () => grant())),
+      release: () => mutex.give(),
+    })],
+    ["the section calls the release", (mutex) => ({
+      withLock: (section: () => Promise<void>) => mutex.enter(() => section().finally(() => mutex.give())),
+    })],
+  ])("gets no pass either if %s", async (_, client) => {
+    const { report } = await checkLock({ ...remote, store: () => new Permits(OVERTAKEN), client }, QUICK)
+    expect(report).toMatch(/^checkLock is incomplete[^]*If so, add inProcess: true[^]*mutualExclusion is violated/)
+  })
+
   it("passes if it is a correct lock", async () => {
     const { report } = await checkLock({ ...remote, store: () => new Permits(), client: withSection }, QUICK)
     expect(report).toMatch(/^checkLock passed[^]*no violation with inProcess: true/)
@@ -157,27 +174,31 @@ describe("a store with callbacks: false", () => {
     expect(report).toMatch(/progress is violated[^]*replace remote in the subject with inProcess: true/)
   })
 
-  /** Its methods are atomic only behind the network. */
-  const database = () => {
-    const row = new Permits(OVERTAKEN)
-    let isTaken = false
-    return {
-      update: async (change: (old: boolean) => boolean) => [isTaken, isTaken = await change(isTaken)][0],
-      transaction: (body: (tx: { lockRow(): Promise<void> }) => Promise<void>) =>
-        body({ lockRow: async () => row.take() }).finally(() => row.give()),
-    }
-  }
-
-  it.each<[string, (db: ReturnType<typeof database>) => object]>([
-    ["transactions", (db) => ({
-      withLock: (section: () => Promise<void>) => db.transaction((tx) => tx.lockRow().then(section)),
-    })],
-    ["atomic updates", (db) => ({
-      tryAcquire: async () => !await db.update(() => true),
-      release: () => db.update(() => false),
-    })],
-  ])("stays remote if it is a database with %s", async (_, client) => {
-    const { openFacts, verdict } = await checkLock({ ...remote, store: database, client }, QUICK)
+  it("stays remote if it is a database with transactions", async () => {
+    const { openFacts, verdict } = await checkLock({
+      ...remote,
+      store: () => {
+        // Its methods are atomic only behind the network.
+        const row = new Permits(OVERTAKEN)
+        return {
+          transaction: (body: (tx: { lockRow(): Promise<void> }) => Promise<void>) =>
+            body({ lockRow: async () => row.take() }).finally(() => row.give()),
+        }
+      },
+      client: (db) => ({ withLock: (section) => db.transaction((tx) => tx.lockRow().then(section)) }),
+    }, QUICK)
     expect([verdict, openFacts]).toEqual(["passed", undefined])
+  })
+
+  it("passes if it is a database with atomic updates", async () => {
+    const { verdict } = await checkLock({
+      ...remote,
+      store: () => {
+        let isTaken = false
+        return { update: async (change: (old: boolean) => boolean) => [isTaken, isTaken = change(isTaken)][0] }
+      },
+      client: (db) => ({ tryAcquire: async () => !await db.update(() => true), release: () => db.update(() => false) }),
+    }, QUICK)
+    expect(verdict).toBe("passed")
   })
 })

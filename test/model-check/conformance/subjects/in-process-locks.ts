@@ -71,6 +71,12 @@ export class Permits {
     await section().finally(() => this.give())
   }
 
+  /** Leaves the release to its caller. */
+  async enter(section: () => Promise<void>): Promise<void> {
+    await this.take()
+    await section()
+  }
+
   get #freesFirst(): boolean {
     return this.#bug === "frees its permit before it wakes a waiter" || Boolean(this.#bug?.startsWith("does so"))
   }
