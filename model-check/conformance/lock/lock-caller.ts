@@ -43,6 +43,23 @@ const checkToken = (token: unknown): number | bigint => {
   throw invalid(`token of checkLock returns ${shown(token)}; it must return a number or a bigint`)
 }
 
+/**
+ * The parameter that gets the signal may be a timeout or a weight. As `NaN`, it would keep every caller from waiting, and
+ * so hide the lock's races.
+ */
+const controllerFor = (method: string, { environment }: Actor): AbortController => {
+  const controller = new AbortController()
+  const wrapper = method === "withLock" ? "(section) => lock.withLock(section)" : "() => lock.acquire()"
+  const valueOf = (): never => {
+    throw environment.abort(invalid(
+      `with inProcess, ${method} gets an AbortSignal, but uses it as a number; leave that parameter out, as in ` +
+        `${method}: ${wrapper}`,
+    ))
+  }
+  Object.defineProperty(controller.signal, "valueOf", { value: valueOf })
+  return controller
+}
+
 /** A caller that holds the lock at most once at a time. */
 export class LockCaller {
   readonly id: string
@@ -93,7 +110,7 @@ export class LockCaller {
     const { contenders, isInProcess, method, reach, takesSignal, world } = this.#context
     // No request shows this call in the schedule.
     if (isInProcess) world.note(`${this.id}: calls ${this.#isShared ? "shared." : ""}${method}`)
-    if (takesSignal) this.#controller = new AbortController()
+    if (takesSignal) this.#controller = controllerFor(method, this.#actor)
     if (contenders.add(this.id).size > 1 && world.faults.length === 0) reach("contention")
     const isGranted = await (method === "withLock" ? this.#enter() : this.#acquire(method))
     if (!isGranted) contenders.delete(this.id)

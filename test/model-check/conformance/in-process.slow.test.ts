@@ -120,6 +120,17 @@ it.each<[string, object, StoreKitOptions?]>([
   ["failover does not apply", { failover: true }],
   ["maxSkew does not apply", {}, { maxSkew: 10 }],
   ["without does not apply", {}, { without: ["pause"] }],
+  ["acquire gets an AbortSignal, but uses it as a number", {
+    store: () => new Permits(OVERTAKEN),
+    client: (mutex: Permits) => ({
+      ...withRelease(mutex),
+      acquire(timeout?: number) {
+        const controller = new AbortController()
+        if (timeout !== undefined) setTimeout(() => controller.abort(), timeout)
+        return mutex.take(controller.signal)
+      },
+    }),
+  }],
   ["other processes can reach; remove inProcess", { store: () => "redis://127.0.0.1:1" }],
   ["a process of its own; remove inProcess", { lease: 1_000, client: () => ({ isHeld: () => false }) }],
 ])(
