@@ -1,4 +1,7 @@
+import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { Deadline } from "../../../../model-check/simulation/base/deadline.ts"
+import { currentExecution } from "../../../../model-check/simulation/execution/execution.ts"
 import { simulate, type SimulationOptions, type World } from "../../../../model-check/simulation/index.ts"
 import { Forecast } from "../../../../model-check/simulation/search/forecast.ts"
 
@@ -98,4 +101,47 @@ describe("a search that has tried isolated in vain", () => {
     expect(paused.result).toEqual(whole.result)
     expect(paused.setups).toBe(whole.setups + 1)
   })
+})
+
+describe("after a main search that has used up maxSeconds", () => {
+  const maxSeconds = 6
+  const EXECUTION = 20
+
+  /** The milliseconds of each pass. The scenario leaves both the order of its calls and their latency open. */
+  const timesOf = async (options: SimulationOptions): Promise<Record<string, number>> => {
+    const times: Record<string, number> = {}
+    await simulate((world) => {
+      const { pass } = currentExecution().facts
+      times[pass] = (times[pass] ?? 0) + EXECUTION
+      clocks.real += EXECUTION
+      const db = world.remote("db", { write: async () => {} })
+      for (const name of "abc") {
+        world.process(name, async () => {
+          const lease = setTimeout(() => {}, 3_600_000)
+          await Promise.all([db.write(), db.write(), sleep(5)])
+          clearTimeout(lease)
+        })
+      }
+    }, { maxSeconds, isolated: false, ...options })
+    return times
+  }
+
+  it("the passes share a further tenth, and leave a share for confirming a failure", async () => {
+    expect(await timesOf({})).toEqual({ main: 6_000, ordered: 200, slowCalls: 200 })
+  })
+
+  it("the search with long delays has had time of its own", async () => {
+    const { main } = await timesOf({ faults: { pause: 1 } })
+    expect(main).toBeGreaterThan(7_000)
+    expect(main).toBeLessThanOrEqual(9_000)
+  })
+})
+
+it("all searches with long delays share one allowance, which only their own executions use up", async () => {
+  const deadline = new Deadline(6)
+  for (let search = 0; search < 2; search++) {
+    await deadline.spare.runningDuring(async () => clocks.real += 1_000)
+    clocks.real += 10_000
+  }
+  expect(deadline.spare.remaining).toBe(4_000)
 })
