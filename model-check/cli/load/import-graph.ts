@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { parse } from "es-module-lexer"
+import { type Export, parse, type StaticImport } from "es-module-lexer"
 import { readFileSync, realpathSync } from "node:fs"
 import { pathToFileURL } from "node:url"
 import { type Condition, isExternal, isSingleton, resolve } from "../../project/resolution.ts"
@@ -30,8 +30,13 @@ const HARMLESS = /^(?:\.|(?:effect(?:\/[A-Z]\w*)?|(?:node:)?(?:assert|util)(?:\/
 
 const SOURCE = /\.(?:[cm]?[jt]s|[jt]sx)$/
 
+/** Stands for all names that a module exports. */
+const ALL = "*"
+
 interface Request {
   readonly specifier: string
+  /** The names that the file takes for its own use, if they are known. A re-export takes none. */
+  readonly names?: ReadonlyArray<string>
   readonly kind: Condition | "dynamic" | "types"
 }
 
@@ -44,6 +49,27 @@ interface Import extends Request {
 const matching = (pattern: RegExp, text: string, kind: Condition): ReadonlyArray<Request> =>
   Array.from(text.replace(STRING_OR_TEXT, "$1 ").matchAll(pattern), ([, specifier]) => ({ specifier, kind }))
 
+/** The names that an import takes. Those of a namespace are its members that the file reads, or else all. */
+const namesOf = ({ importEnd, importStart, start }: StaticImport, text: string): ReadonlyArray<string> => {
+  const clause = text.slice(importStart, start).replace(STRING_OR_TEXT, " ")
+  if (clause.startsWith("export")) return []
+  const names = Array.from(clause.matchAll(/[{,]\s*([^\s,{}*]+)/g), ([, name]) => name)
+  if (/^import\s+[^\s{*"']/.test(clause)) names.push("default")
+  const namespace = /\*\s*as\s+(\S+)/.exec(clause)?.[1]
+  if (namespace === undefined) return names
+  const use = new RegExp(String.raw`(?<![\w$])${RegExp.escape(namespace)}(?![\w$])(?:\.([\w$]+))?`, "g")
+  const uses = text.slice(importEnd).replace(STRING_OR_TEXT, " ").matchAll(use)
+  return [...names, ...uses.map(([, member]) => member ?? ALL)]
+}
+
+const exportsIn = (file: string): ReadonlyArray<Export> => {
+  try {
+    return parse(readFileSync(file, "utf8"))[1]
+  } catch {
+    return []
+  }
+}
+
 const moduleRequests = (text: string): ReadonlyArray<Request> => {
   try {
     return parse(text)[0].flatMap((one): ReadonlyArray<Request> => {
@@ -51,7 +77,7 @@ const moduleRequests = (text: string): ReadonlyArray<Request> => {
       const { specifier } = one
       if (one.type === "dynamic") return one.glob || one.probablyTypeOnly ? [] : [{ specifier, kind: "dynamic" }]
       const isOfTypes = one.typeOnly || ONLY_TYPES.test(text.slice(one.importStart, one.importEnd))
-      return [{ specifier, kind: isOfTypes ? "types" : "import" }]
+      return [{ specifier, kind: isOfTypes ? "types" : "import", names: namesOf(one, text) }]
     })
   } catch {
     // The file has JSX or a syntax error. That is no reason to skip a model.
@@ -81,6 +107,7 @@ const importsIn = (file: string): ReadonlyArray<Import> => {
 /** The imports of a project's files, which are read on demand. */
 export class ImportGraph {
   readonly #imports = new Map<string, ReadonlyArray<Import>>()
+  readonly #exports = new Map<string, ReadonlyArray<Export>>()
   /** The files from which no chain of imports leads to Touchstone. */
   readonly #unrelated = new Set<string>()
 
@@ -111,15 +138,31 @@ export class ImportGraph {
       this.#loadedBy(path, () => true).some(deploys)
   }
 
-  /** Whether running one file would load another, which is given by its real path. */
-  loads(path: string, other: string): boolean {
-    return this.#loadedBy(path, () => true).indexOf(other) > 0
+  /** Whether one file imports an export of another, which is given by its real path. Passing it on does not count. */
+  uses(path: string, other: string, name: string): boolean {
+    const file = realpathSync(path)
+    return this.#valueImportsOf(file).some(({ names = [ALL], specifier }) =>
+      names.flatMap((taken) => this.behind(file, specifier, taken))
+        .some((one) => one.file === other && (one.name === name || one.name === ALL))
+    )
   }
 
-  /** The project's file that an import names, and then those that it loads. */
-  behind(file: string, specifier: string): ReadonlyArray<string> {
-    const source = this.#importsOf(file).find((one) => one.specifier === specifier)?.source
-    return source === undefined ? [] : this.#loadedBy(source, () => true)
+  /** The exports that an imported name may mean: that of the file which is named, and those behind its re-exports. */
+  behind(
+    importer: string,
+    specifier: string,
+    name: string,
+    chain: ReadonlyArray<string> = [],
+  ): ReadonlyArray<{ readonly file: string; readonly name: string }> {
+    const file = this.#importsOf(importer).find((one) => one.specifier === specifier)?.source
+    if (file === undefined || chain.includes(file)) return []
+    const passedOn = this.#exports.getOrInsertComputed(file, exportsIn).flatMap((one) => {
+      if (one.type === "direct") return []
+      const isMeant = one.type === "reexport" ? name === one.name || name === ALL : name !== "default"
+      const original = one.type === "reexport" ? one.importName ?? ALL : name
+      return isMeant ? this.behind(file, one.from, original, [...chain, file]) : []
+    })
+    return [{ file, name }, ...passedOn]
   }
 
   /** The file and the project's files that it loads, as far as the chain of imports stays within `isIncluded`. */

@@ -30,15 +30,19 @@ const nameOf = (node: Identifier | Literal): string => node.type === "Identifier
 const statementsOf = (file: string): ReadonlyArray<AnyNode> => {
   try {
     const text = readFileSync(file, "utf8")
-    return parse(file.endsWith("ts") ? compiled(file, text) : text, { ecmaVersion: "latest", sourceType: "module" })
-      .body
+    const code = file.endsWith("ts") ? compiled(file, text) : text
+    return parse(code, { ecmaVersion: "latest", sourceType: "module", locations: true }).body
   } catch {
     return []
   }
 }
 
-/** The names that a statement declares, with their values. An anonymous default export is named `default`. */
+/**
+ * The names that a statement declares, with their values. An anonymous default export is named `default`, and a value
+ * that is dropped is named after its line.
+ */
 const declarationsOf = (node: AnyNode): ReadonlyArray<readonly [name: string, value: AnyNode]> => {
+  if (node.type === "ExpressionStatement") return [[`line ${node.loc!.start.line}`, node.expression]]
   if (node.type === "ExportNamedDeclaration") return node.declaration ? declarationsOf(node.declaration) : []
   if (node.type === "ExportDefaultDeclaration") {
     const { declaration } = node
@@ -83,10 +87,8 @@ export class ModelDeclarations {
   /** Whether a file's import of this name yields a model. The name is looked for behind re-exports too. */
   #isImported(file: string, specifier: string, name: string): boolean {
     if (isTouchstone(specifier)) return CONSTRUCTORS.test(name)
-    return this.#imports.behind(file, specifier)
-      .some((source, index) =>
-        (index === 0 || name !== "default") && this.#in(source).some((one) => one.exportedAs === name)
-      )
+    return this.#imports.behind(file, specifier, name)
+      .some((origin) => this.#in(origin.file).some(({ exportedAs }) => exportedAs === origin.name))
   }
 
   #read(file: string): ReadonlyArray<Yielding> {
@@ -124,7 +126,9 @@ export class ModelDeclarations {
           const name = callee.type === "Identifier" ? callee.name : ""
           // Other libraries have a function `model` too, which takes a name first.
           if (name === "model") return node.arguments[0]?.type !== "Literal"
-          return callee === node.callee ? nameYields(name) : name === "map" && node.arguments.some(yields)
+          return callee === node.callee
+            ? nameYields(name)
+            : /^(?:map|flatMap)$/.test(name) && node.arguments.some(yields)
         }
         case "Identifier":
           // A model that is exported under its own name is judged under that name.

@@ -16,8 +16,11 @@ import { ImportGraph } from "./import-graph.ts"
 import { ModelDeclarations } from "./model-declarations.ts"
 import { loadModule } from "./module-loader.ts"
 
-/** Passing a name on is no use of it. */
-const RE_EXPORT = /\bexport\s*\{[^}]*\}\s*from\b/g
+/** Whether an export leaves nothing unchecked: the command checks it, or a condition has left it without a model. */
+const isCovered = (exported: unknown): boolean => {
+  const values = [exported].flat()
+  return values.some((value) => isModel(value) || isSuite(value)) || values.every((value) => !value)
+}
 
 /** The folder in which a file's tests may be: its package, or the working directory if that contains the package. */
 const projectOf = (file: string): string => {
@@ -40,19 +43,20 @@ export const rejectUncheckedModels = Effect.fnUntraced(function*(
   const imports = new ImportGraph()
   const declarations = new ModelDeclarations(imports)
   const sources = new Map<string, ReadonlyArray<string>>()
-  const isImported = (file: string, name: string): boolean =>
-    sources.getOrInsertComputed(projectOf(file), sourcesBelow).some((other) => {
-      const words = readFileSync(other, "utf8").replace(RE_EXPORT, "").split(/[^\p{ID_Continue}$]+/u)
-      return (name === "default" || words.includes(name)) && imports.loads(other, file)
-    })
+  const isImported = (file: string, name: string): boolean => {
+    const all = sources.getOrInsertComputed(projectOf(file), sourcesBelow)
+    // Resolving the imports of a large project takes seconds, so the likely users come first.
+    const likely = all.filter((other) => readFileSync(other, "utf8").includes(name))
+    return [...likely, ...all].some((other) => imports.uses(other, file, name))
+  }
   const unchecked: Array<string> = []
   for (const path of [...checked, ...skipped]) {
     const file = realpathSync(path)
-    const module = checked.has(path) ? yield* Effect.promise(() => loadModule(pathToFileURL(file))) : {}
+    const module = checked.has(path) ? yield* Effect.promise(() => loadModule(pathToFileURL(file))) : undefined
     for (const { exportedAs, name } of declarations.unusedIn(file)) {
-      const values = exportedAs === undefined ? [] : [Reflect.get(module, exportedAs)].flat()
-      if (values.some((value) => isModel(value) || isSuite(value))) continue
-      if (exportedAs === undefined || !isImported(file, exportedAs)) unchecked.push(`${name} in ${path}`)
+      const isChecked = exportedAs !== undefined &&
+        (module !== undefined && isCovered(Reflect.get(module, exportedAs)) || isImported(file, exportedAs))
+      if (!isChecked) unchecked.push(`${name} in ${path}`)
     }
   }
   if (unchecked.length === 0) return

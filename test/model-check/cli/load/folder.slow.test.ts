@@ -44,15 +44,17 @@ it("rejects a folder with models that nothing checks, and names only those", asy
   const folder = scratchFolder({
     "package.json": JSON.stringify({ type: "module" }),
     "models/hidden.ts": `${LAMP}const dark = lamp(true)`,
-    "models/index.ts": `export { unused } from "./made.ts"`,
+    "models/index.ts": `export { unused } from "./made.ts"\nexport * from "./shade.ts"`,
     "models/made.ts": `${LAMP}export const unused = () => lamp(true)\nexport const tested = () => lamp(true)`,
+    "models/nightly.ts": `${LAMP}export const large = process.env.LAMPS ? lamp(true) : undefined`,
     "models/script.ts": `import { tested } from "./made.ts"\nconst forgotten = tested()`,
+    "models/shade.ts": `${LAMP}export const shade = () => lamp(true)`,
     "models/spare.ts": `${LAMP}export const spare = () => lamp(true)`,
     "test/spare.test.ts": `import { spare } from "../models/spare.ts"`,
   })
   const { status, stderr } = await touchstone("check", `${folder}/models`)
   expect(stderr.replaceAll(`${folder}/models/`, "")).toContain(
-    "nothing checks the model of dark in hidden.ts, unused in made.ts, forgotten in script.ts;",
+    "nothing checks the model of dark in hidden.ts, unused in made.ts, shade in shade.ts, forgotten in script.ts;",
   )
   expect(status).toBe(2)
 })

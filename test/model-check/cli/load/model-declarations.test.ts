@@ -7,7 +7,7 @@ import { scratchFolder } from "../../../support/scratch-folder.ts"
 const unusedIn = (text: string): ReadonlyArray<string> => {
   const folder = scratchFolder({
     "lamp.ts": "export const lamp = (watts: number) => model({ watts })\nexport const label = () => `lamp`",
-    "index.ts": `export * from "./lamp.ts"`,
+    "index.ts": `export * from "./lamp.ts"\nexport { lamp as bulb } from "./lamp.ts"`,
     "main.ts": text,
   })
   return new ModelDeclarations(new ImportGraph()).unusedIn(realpathSync(`${folder}/main.ts`)).map(({ name }) => name)
@@ -21,6 +21,8 @@ it.each([
   ["one", "const one = [1, 2].map((size) => model({ size }))"],
   ["one", `import { variant as changed } from "touchstone"\nconst one = changed(base, {})`],
   ["one", `import { lamp } from "./index.ts"\nconst one = lamp(60)`],
+  ["one", `import { bulb } from "./index.ts"\nconst one = [60].flatMap((watts) => [bulb(watts)])`],
+  ["line 2", "const size = 1\nbank(size).model({})"],
   ["default", "const one = model({})\nexport default { one }"],
 ])("finds %s in %j", (name, text) => {
   expect(unusedIn(text)).toEqual([name])
