@@ -4,6 +4,7 @@
  * @module
  */
 import { invalid, oneOf, withKnownKeys } from "../../src/model/validation/definition.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { draw } from "../engine/walk/random.ts"
 import { clusterOf } from "./cluster.ts"
 import { faultText, type InjectedFault } from "./fault.ts"
@@ -75,12 +76,8 @@ const validate = (fault: InjectedFault, { clients, servers, tags, turns }: Fault
       "use only one of before, after and during; for the time between two operations, write during: \"Lock..Unlock\"",
     )
   }
-  const below = (what: string, number: number | undefined, end: number) => {
-    if (number === undefined || (Number.isSafeInteger(number) && number >= 0 && number < end)) return
-    reject(`${what} ${number} does not exist; expected 0 to ${end - 1}`)
-  }
-  below("client", client, clients)
-  below("turn", turn, turns)
+  wholeNumber(`${text}: the client`, client ?? 0, 0, { maximum: clients - 1 })
+  wholeNumber(`${text}: the turn`, turn ?? 0, 0, { maximum: turns - 1 })
   for (const time of [milliseconds, by]) {
     if (time !== undefined && !(time > 0 && Number.isFinite(time))) {
       reject(`${time} is not a positive number of milliseconds`)

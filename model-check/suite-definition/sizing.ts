@@ -6,6 +6,7 @@
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import type { Configuration } from "./configuration.ts"
 import type { ConstantsOf, ConstantValue } from "./constant.ts"
@@ -90,8 +91,6 @@ const checksOf = (
     .map(({ name }) => [name, { configuration: name }])
 }
 
-const isPositive = (number: number): boolean => Number.isSafeInteger(number) && number >= 1
-
 /** Describes the first mistake in the sizing of a suite. */
 export const sizingError = (
   sizing: Sizing,
@@ -115,8 +114,7 @@ export const sizingError = (
     if (!configurations.some((one) => one.name === configuration && one.expected.verdict === "holds")) {
       return `checks ${configuration} at other sizes, but has no such configuration that is expected to hold`
     }
-    const limit = (["largest", "walks"] as const).find((key) => !isPositive(check[key] ?? 1))
-    if (limit !== undefined) return `sizes ${name} with ${limit}=${check[limit]}; give a positive integer`
+    for (const key of ["largest", "walks"] as const) wholeNumber(`size.checks.${name}.${key}`, check[key] ?? 1, 1)
   }
   return checks.length === 0
     ? "has a size, but nothing to check at that size; add a configuration that holds"

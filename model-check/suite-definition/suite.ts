@@ -5,7 +5,9 @@
  */
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
+import type { Rejection } from "../../src/model/validation/definition.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { wholeNumber } from "../../src/model/validation/whole-number.ts"
 import { show } from "../../src/model/values/show.ts"
 import { Shown } from "../../src/system/composition/specification.ts"
 import type { Configuration } from "./configuration.ts"
@@ -119,16 +121,14 @@ const constantsError = (
   })[0]
 }
 
-/** Describes the first mistake in the settings of a fuzzed configuration. */
-const fuzzingError = ({ expected, name }: Configuration): string | undefined => {
-  if (expected.verdict !== "holds" || expected.fuzz === undefined) return undefined
-  const setting = (["walks", "depth"] as const).find((key) =>
-    !Number.isSafeInteger(expected.fuzz?.[key]) || expected.fuzz![key] < 1
-  )
-  if (setting !== undefined) return `fuzzes ${name} with ${setting}=${expected.fuzz[setting]}; give a positive integer`
-  return (expected.distinct ?? expected.generated ?? expected.depth) === undefined
-    ? undefined
-    : `pins counts for ${name}, but fuzzing does not count states; remove the counts or \`fuzz\``
+/** Rejects a mistake in the settings of a fuzzed configuration. */
+const validateFuzzing = ({ expected, name }: Configuration, error: Rejection): void => {
+  if (expected.verdict !== "holds" || expected.fuzz === undefined) return
+  for (const key of ["walks", "depth"] as const) {
+    wholeNumber(`cannot fuzz ${name}: ${key}`, expected.fuzz[key], 1, { error })
+  }
+  if ((expected.distinct ?? expected.generated ?? expected.depth) === undefined) return
+  throw error(`pins counts for ${name}, but fuzzing does not count states; remove the counts or \`fuzz\``)
 }
 
 /** Describes the first mistake in a suite's features, witnesses and excluded pairs. */
@@ -243,8 +243,9 @@ export const suite = <const C extends ConstantSchemas>(definition: {
       pairwise: ["features", "progress", "excluded"],
     },
   )
+  const error = (reason: string) => new InvalidDefinition({ reason: `the suite ${definition.name} ${reason}` })
   const reject = (reason: string): never => {
-    throw new InvalidDefinition({ reason: `the suite ${definition.name} ${reason}` })
+    throw error(reason)
   }
   // The compiler loses the type of the constants here, but callers pass only values that the Schemas accept.
   const configurations = definition.configurations as ReadonlyArray<Configuration>
@@ -277,8 +278,8 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   if (unknownName !== undefined) reject(`has a page that describes a configuration that does not exist: ${unknownName}`)
   const { size: sizeOrConstant, ...fields } = definition
   const size: Sizing | undefined = typeof sizeOrConstant === "string" ? { constant: sizeOrConstant } : sizeOrConstant
-  const mistake = configurations.map(fuzzingError).find(Boolean) ??
-    pairwiseError(configurations, definition.pairwise) ??
+  for (const configuration of configurations) validateFuzzing(configuration, error)
+  const mistake = pairwiseError(configurations, definition.pairwise) ??
     (size && sizingError(size, { configurations, constants }))
   if (mistake !== undefined) reject(mistake)
   return {

@@ -38,8 +38,12 @@ const limits: ReadonlyArray<readonly [claim: string, attempt: () => unknown, mes
     () => checked(Schema.Array(Schema.Boolean)),
     "no maximum length",
   ],
-  ["Time is in whole ticks", () => clock({ late: 0.5 }), "5; expected a"],
-  ["Time is in whole ticks", () => unordered({ delay: { min: 0, max: 1.5 } }), "5; expected a"],
+  ["Time is in whole ticks", () => clock({ late: 0.5 }), "is 0.5; expected a non-negative integer"],
+  [
+    "Time is in whole ticks",
+    () => unordered({ delay: { min: 0, max: 1.5 } }),
+    "is 1.5; expected an integer",
+  ],
 ]
 
 describe("the documented limits", () => {

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { wholeNumber } from "../../../src/model/validation/whole-number.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
 import type { World } from "../../simulation/index.ts"
@@ -41,9 +42,8 @@ export const storeSettingsOf = (
 ): StoreKitSettings => {
   const settings = settingsOf(kit, options, extra, { maxSkew: "integer?" })
   const maxSkew = options?.maxSkew
-  if (maxSkew !== undefined && maxSkew < 1) {
-    throw invalid(`maxSkew in the options of ${kit} is ${maxSkew}; give at least 1, or omit it for right clocks`)
-  }
+  const advice = ", or omit it for right clocks"
+  wholeNumber(`maxSkew in the options of ${kit}`, maxSkew ?? 1, 1, { advice, error: invalid })
   return { ...settings, maxSkew }
 }
 

@@ -13,13 +13,12 @@ const TYPES = {
   function: ["a function", (value) => typeof value === "function"],
   boolean: ["true or false", (value) => typeof value === "boolean"],
   string: ["a string", (value) => typeof value === "string"],
-  integer: ["an integer", Number.isSafeInteger],
   positive: ["a positive number", (value) => typeof value === "number" && value > 0 && value < Infinity],
   list: ["a list", Array.isArray],
   object: ["an object", (value) => typeof value === "object" && value !== null],
 } satisfies Record<string, readonly [expected: string, accepts: (value: unknown) => boolean]>
 
-type Type = keyof typeof TYPES
+type Type = keyof typeof TYPES | "integer"
 
 /** Rejects unknown keys, and values of the wrong type. A type that ends in `?` marks an optional key. */
 export const checkShape = <Given extends object>(
@@ -30,8 +29,14 @@ export const checkShape = <Given extends object>(
   withKnownKeys(what, given, Struct.keys(shape), { error: invalid })
   for (const [key, type] of Object.entries<string>(shape)) {
     const value: unknown = Reflect.get(given, key)
-    const [expected, accepts] = TYPES[type.replace("?", "") as Type]
-    if (accepts(value) || (value === undefined && type.endsWith("?"))) continue
+    if (value === undefined && type.endsWith("?")) continue
+    const required = type.replace("?", "") as Type
+    if (required === "integer") {
+      wholeNumber(`${key} in ${what}`, value, -Infinity, { error: invalid })
+      continue
+    }
+    const [expected, accepts] = TYPES[required]
+    if (accepts(value)) continue
     throw invalid(`${key} in ${what} is ${value === undefined ? "missing" : shown(value)}; it must be ${expected}`)
   }
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { shown } from "../../simulation/base/payload.ts"
+import { wholeNumber } from "../../../src/model/validation/whole-number.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import { checkOneOf, checkShape } from "../kit/validation.ts"
 
@@ -59,10 +59,7 @@ export const toleranceOf = (kit: string, given: Tolerance, size: number): Requir
   checkOneOf(`beyond in ${what}`, beyond, ["recovers", "blocks", "unsafe"])
   for (const id of reliable) checkOneOf(`the id of a reliable node in ${what}`, id, ids)
   for (const id of of) checkOneOf(`the id of a failing node in ${what}`, id, fallible)
-  const maxFailures = Math.min(of.length, size - 1)
-  if (failures < 0 || failures > maxFailures) {
-    throw invalid(`failures in ${what} is ${shown(failures)}; it must be from 0 to ${maxFailures}`)
-  }
+  wholeNumber(`failures in ${what}`, failures, 0, { maximum: Math.min(of.length, size - 1), error: invalid })
   return { beyond, failures, of, rejoins, reliable }
 }
 

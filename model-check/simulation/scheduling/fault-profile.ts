@@ -6,6 +6,7 @@
 import { Struct } from "effect"
 import { inspect } from "node:util"
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { wholeNumber } from "../../../src/model/validation/whole-number.ts"
 import { invalid } from "../base/simulation-error.ts"
 
 /** A number, or a list from which each execution draws one. */
@@ -104,12 +105,15 @@ export const faultProfiles: Readonly<
 export const checkProfile = (profile: FaultProfile): FaultProfile => {
   withKnownKeys("a fault profile", profile, Struct.keys(NO_FAULTS), { error: invalid })
   for (const [key, drawn] of Object.entries(profile)) {
-    const [isValid, expected] = key === "maxDelay"
-      ? [(value: number) => Number.isSafeInteger(value) && value > 0, "a positive integer"]
-      : [(value: number) => typeof value === "number" && value >= 0 && value <= 1, "a probability from 0 to 1"]
+    if (drawn === undefined) continue
+    const what = `${key} of a fault profile`
     const values = [drawn].flat()
-    if (drawn !== undefined && (values.length === 0 || !values.every(isValid))) {
-      throw invalid(`${key} of a fault profile is ${inspect(drawn)}; it must be ${expected}, or a list of them`)
+    if (values.length === 0) throw invalid(`${what} is an empty list; give at least one value`)
+    for (const value of values) {
+      if (key === "maxDelay") wholeNumber(what, value, 1, { error: invalid })
+      else if (!(typeof value === "number" && value >= 0 && value <= 1)) {
+        throw invalid(`${what} is ${inspect(value)}; it must be a probability from 0 to 1, or a list of them`)
+      }
     }
   }
   return profile

@@ -3,11 +3,14 @@
  *
  * @module
  */
-import { Data, type Duration, Effect, Fiber, Option, Random, type Semaphore } from "effect"
+import { Data, Duration, Effect, Fiber, Option, Random, type Semaphore } from "effect"
 import { type Awaitable, awaitable, rejectingAwait } from "../../model/awaitable.ts"
 import { callbackEffect } from "../../model/callback-effect.ts"
+import type { InvalidDefinition } from "../../model/errors.ts"
 import { invalid } from "../../model/validation/definition.ts"
-import { MAIN, type StartedNode } from "../node/node-parts.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { show } from "../../model/values/show.ts"
+import { attempt, MAIN, type StartedNode } from "../node/node-parts.ts"
 import { beginWithin } from "../node/process-node.ts"
 import type { CallError, ServedNode } from "./serve.ts"
 import { mutexOf, partsOf } from "./served-parts.ts"
@@ -89,10 +92,19 @@ const stranded = Effect.fnUntraced(function*(client: Client, { orphanedLocks, pr
 
 /** Releases the lock after a section that has failed or was interrupted. */
 const giveBack = (client: Client, lock: string, mutex: Semaphore.Semaphore): Effect.Effect<unknown> => {
-  const attempt = Effect.orElseSucceed(client.choose("release", {}, lock), () => false)
+  const release = Effect.orElseSucceed(client.choose("release", {}, lock), () => false)
   // A request cannot be withdrawn, so its grant may still come. The next caller adopts it, or else this gives it back.
-  const later = mutex.withPermit(Effect.andThen(Effect.ignore(settled(client, lock)), attempt))
-  return Effect.flatMap(attempt, (isReleased) => isReleased ? Effect.void : Effect.forkDetach(later))
+  const later = mutex.withPermit(Effect.andThen(Effect.ignore(settled(client, lock)), release))
+  return Effect.flatMap(release, (isReleased) => isReleased ? Effect.void : Effect.forkDetach(later))
+}
+
+/** A mistake in the options would otherwise show only once the lock is held, or as an ended lease. */
+const validate = (lock: unknown, options: { readonly extendEvery: Duration.Input } | undefined): void => {
+  if (typeof lock === "object") throw invalid(`the lock of withLock is ${show(lock)}; give its name before the options`)
+  if (options === undefined) return
+  const { extendEvery } = knownOptions("withLock", options, ["extendEvery"])
+  if (Option.exists(Duration.fromInput(extendEvery), Duration.isPositive)) return
+  throw invalid(`extendEvery is ${show(extendEvery)}; expected a positive duration, such as "600 millis"`)
 }
 
 const guardOf =
@@ -121,6 +133,7 @@ const guardOf =
       )
     return awaitable(Effect.gen(function*() {
       if (!Effect.isEffect(section) && typeof section !== "function") return yield* invalid(NO_SECTION)
+      yield* attempt<InvalidDefinition>()(() => validate(lock, options))
       const parts = partsOf(client)
       // The `begin` of a forgetful process enforces the limit itself.
       if (parts?.instances.isForgetful === false && !parts.instances.has(lock)) {

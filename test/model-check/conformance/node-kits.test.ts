@@ -199,7 +199,10 @@ describe("the kits for nodes", () => {
     ["n0 has no such method", () => checkConsensus({ node: ({ peers }) => ({ propose: peers[0].prepare }) })],
     ["unknown key size", () => checkConsensus({ ...dictatorship, size: 5 } as never)],
     ["expected an integer of at least 3", () => checkConsensus({ ...dictatorship, nodes: 2 })],
-    ["it must be from 0 to 2", () => checkReplicatedStore<any>({ node: () => ({}), tolerates: { failures: 3 } })],
+    [
+      "expected an integer from 0 to 2",
+      () => checkReplicatedStore<any>({ node: () => ({}), tolerates: { failures: 3 } }),
+    ],
     ["a failing node", () => checkReplicatedStore<any>({ node: () => ({}), tolerates: { failures: 1, of: [3] } })],
     ["sleep", () => checkConsensus({ node: () => ({ propose: spin }) })],
     ["it must be synchronous", () => checkReplicatedStore<any>({ node: async () => ({}) })],

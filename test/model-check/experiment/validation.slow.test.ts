@@ -141,8 +141,8 @@ it("rejects an invalid fault before starting anything", async () => {
   const rejected = (fault: ReturnType<typeof kill>, message: string) =>
     expect(tried({ object: mutex(), faults: [fault] })).rejects.toThrow(message)
   await rejected(kill({ after: "Lokc" }), "unknown step \"Lokc\"; expected one of: Lock, TryLock, Unlock")
-  await rejected(kill({ client: 1 }), "kill({ client: 1 }): client 1 does not exist; expected 0 to 0")
-  await rejected(kill({ turn: 2 }), "turn 2 does not exist; expected 0 to 1")
+  await rejected(kill({ client: 1 }), "kill({ client: 1 }): the client is 1; expected an integer from 0 to 0")
+  await rejected(kill({ turn: 2 }), "the turn is 2; expected an integer from 0 to 1")
   await rejected(kill({ before: "Lock", after: "Unlock" }), "use only one of before, after and during")
   await rejected(pause({ milliseconds: -1 }), "-1 is not a positive number of milliseconds")
   await rejected(latency(server, Number.NaN), "late(redis, NaN): NaN is not a positive number of milliseconds")

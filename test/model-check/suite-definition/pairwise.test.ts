@@ -147,7 +147,7 @@ it.each<[string, Row<Constants>, Pairwise["excluded"]?]>([
   ["has `covers` on v, which is not expected to hold", covering(violated, "loss")],
   [`excludes "loss" without a reason`, holds("h", two, crashing), { loss: " " }],
   [`excludes "loss" without a reason`, holds("h", two, crashing), { loss: { violated: "h" } }],
-  ["fuzzes f with walks=0; give a positive integer", fuzzed("f", two, crashing, { walks: 0, depth: 5 })],
+  ["cannot fuzz f: walks is 0; expected an integer of at least 1", fuzzed("f", two, crashing, { walks: 0, depth: 5 })],
   ["pins counts for f", { ...holds("f", two, crashing), expected: { verdict: "holds", distinct: 3, fuzz: WALKS } }],
 ])("rejects a suite that %s", (message, row, excluded) => {
   expect(() => suiteOf([row], excluded)).toThrow(`the suite pings ${message}`)

@@ -51,7 +51,7 @@ describe("the size of a suite", () => {
   it.each([
     ["has no constant node for its size; use one of: nodes", () => sized("node")],
     ["checks bug at other sizes", () => withCheck({ configuration: "bug" })],
-    ["sizes main with largest=0", () => withCheck({ largest: 0 })],
+    ["size.checks.main.largest is 0", () => withCheck({ largest: 0 })],
     ["nothing to check", () => sized({ constant: "nodes", checks: {} })],
     ["small has no property one", () => at(withCheck({ properties: ["one"] }), 2)[0].model({ nodes: 2 })],
   ])("rejects a mistake: %s", (message, define) => {

@@ -157,6 +157,21 @@ describe("withLock", () => {
       expect(Duration.toMillis(duration)).toBeLessThan(4_000)
     })))
 
+  it.each<[string, any, any?]>([
+    ["did you mean extendEvery?", "report", { extendevery: 200 }],
+    [`extendEvery is "200"; expected a positive duration`, "report", { extendEvery: "200" }],
+    ["extendEvery is NaN", "report", { extendEvery: NaN }],
+    ["give its name before the options", { extendEvery: 200 }],
+  ])(
+    "rejects its options before the section starts: %s",
+    (message, lock, options) =>
+      inMemory(Effect.fn(function*(storeOf) {
+        const [client] = yield* clientsOf(pessimistic, storeOf)
+        const failure = yield* Effect.flip(withLock(client, lock, options)(Effect.die("the section has started")))
+        expect(failure).toMatchObject({ _tag: "InvalidDefinition", message: expect.stringContaining(message) })
+      })),
+  )
+
   it("keeps a lease by extensions, until the server is unreachable", () => {
     let isPartitioned = false
     return inMemory(

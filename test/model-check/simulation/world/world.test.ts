@@ -174,6 +174,7 @@ it.each<[string, (world: World) => unknown, SimulationOptions?]>([
   ["teardown needs a function", (world) => world.teardown(1 as never)],
   [`world.setFaults needs { search: "swarm" }`, (world) => world.setFaults({})],
   ["lost of a fault profile is 2", (world) => world.setFaults({ lost: 2 }), { search: "swarm" }],
+  ["maxDelay of a fault profile is 0.5", () => {}, { search: "swarm", profiles: [{ maxDelay: [1, 0.5] }] }],
   ["unknown key loss in a fault profile", () => {}, { search: "swarm", profiles: [{ loss: 1 } as never] }],
   ["faults has no effect on the swarm search", () => {}, { search: "swarm", faults: { lost: 1 } }],
   ["faults.duplicate applies only to calls of nodes", () => {}, { faults: { duplicate: 1 } }],
