@@ -24,8 +24,10 @@ export interface HistoryCheck {
   readonly hasTime: () => boolean
   /** The verdict at a limit, given the time before which each partition has a witness. */
   readonly atLimit: (reached: "time" | "memory", until: number) => UndecidedHistory
-  /** Checks the same history for linearizability, within a limit. */
-  readonly linearize: (hasTime: () => boolean) => HistoryVerdict<any, any>
+  /** Checks the same history for linearizability, within a limit. Only the weaker models use it. */
+  readonly linearize?: (hasTime: () => boolean) => HistoryVerdict<any, any>
+  /** False if nobody will read the longest order of a violation, so that no search is run for it. */
+  readonly isExplained?: boolean
   /** The size of the subproblems that a decider leaves alone if it `skipsFew`. */
   readonly few?: number
 }

@@ -101,7 +101,9 @@ export class PartitionSearch {
 /** The longest order of a task that a fast path has refuted. It is `undefined` if a wrong hint has misled that path. */
 const withLongestOrder = (inquiry: Inquiry, task: Task, clues: Clues): Refutation | undefined => {
   const { length } = task.operations
-  if (length > MAX_EXPLAINED) return { ...clues, problem: task, longest: [], stuck: [] }
+  if (length > MAX_EXPLAINED || inquiry.check.isExplained === false) {
+    return { ...clues, problem: task, longest: [], stuck: [] }
+  }
   const search = new PartitionSearch(inquiry, task)
   search.start(inquiry.check.bytes)
   return search.run(FIRST_SLICE + (inquiry.criterion.isProgramOrder ? 0 : EXPLAINING_STEPS * length), clues)

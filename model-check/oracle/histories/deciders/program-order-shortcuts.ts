@@ -56,9 +56,9 @@ export const linearization: Decider = {
   objects: anyObject,
   can: "confirm",
   decide: ({ check, operations }) => {
-    const inRealTime = check.linearize(briefly(operations, check.hasTime))
+    const inRealTime = check.linearize?.(briefly(operations, check.hasTime))
     // An operation with an unknown outcome may be linearized after the later ones of its process.
-    const merged = inRealTime.verdict === "consistent" ? mergedOrder(operations, inRealTime.witnesses) : undefined
+    const merged = inRealTime?.verdict === "consistent" ? mergedOrder(operations, inRealTime.witnesses) : undefined
     return merged && { verdict: "consistent", witnesses: [merged] }
   },
 }

@@ -1,5 +1,6 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { hasAnchors, RunningWitness } from "../../../../model-check/oracle/histories/running-witness.ts"
 import {
   type HistoryEvent,
   judge,
@@ -9,8 +10,11 @@ import {
   type RecordedOperation,
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
+import { workloadEvents, WORKLOADS } from "../../../bench/growth-workloads.ts"
+import { collectGarbage } from "../../../support/garbage.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
+import { type Lagging, laggingHistory } from "./lagging-history.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
 /** The events of a history, in real-time order. */
@@ -20,6 +24,76 @@ const eventsOf = (history: ReadonlyArray<RecordedOperation>): ReadonlyArray<Hist
     // An indeterminate outcome is reported immediately.
     { at: outcome._tag === "Unknown" ? invoked + 0.5 : outcome.at, event: { process, ...outcome } },
   ]).toSorted((one, other) => one.at - other.at).map(({ event }) => event)
+
+describe("a running witness", () => {
+  const anchored = subjects.filter(({ name, object }) => hasAnchors(object) && !name.startsWith("independent"))
+
+  it.each(anchored)("finds the first event at which the offline check fails: $name", async ({ object, operations }) => {
+    const specification = object as Lagging["object"]
+    const ofOneKey = operations.filter(({ key }) => key !== "y")
+    const seen = { consistent: 0, inconsistent: 0 }
+    const shapes = fc.record({
+      seed: fc.integer({ min: 1, max: 2 ** 31 - 2 }),
+      lag: fc.nat(1),
+      clients: fc.integer({ min: 2, max: 6 }),
+    })
+    const property = fc.property(fc.noBias(shapes), fc.nat(99), (shape, disowned) => {
+      const operationOf: Lagging["operationOf"] = (below) => ofOneKey[below(ofOneKey.length)]
+      const history = laggingHistory({ ...shape, object: specification, operationOf, count: 50, faults: 15 })
+        .map((one, at) =>
+          at === disowned && "at" in one.outcome
+            ? { ...one, outcome: { _tag: "Failed", at: one.outcome.at } as const }
+            : one
+        )
+      const events = eventsOf(history)
+      const witness = new RunningWitness(specification, object.initial, Infinity)
+      const ids = new Map<string, number>()
+      const failed = events.findIndex((event: any, at) => {
+        if (event._tag === "Invoked") ids.set(event.process, at)
+        return witness.take({ ...event, id: ids.get(event.process) }) !== true
+      })
+      const verdictBefore = (end: number) => judge(object, operationsOf(events.slice(0, end))).verdict
+      expect(verdictBefore(failed < 0 ? Infinity : failed)).toBe("consistent")
+      seen[failed < 0 ? "consistent" : "inconsistent"]++
+      return failed < 0 || verdictBefore(failed + 1) === "inconsistent"
+    })
+    await fc.assert(property, reaching(60, { consistent: 5, inconsistent: 5 }, () => seen))
+  })
+
+  it.each([
+    { title: "register", timeouts: 0 },
+    ...slowRows([
+      { title: "register", timeouts: 0.02 },
+      { title: "counter", timeouts: 0 },
+      { title: "store, appends and puts", timeouts: 0 },
+    ]),
+  ])("reports the offending event among 30 clients, after it has forgotten the start: %o", ({ timeouts, title }) => {
+    const [correct, violated] = [false, true].map((
+      isViolated,
+    ) => [...workloadEvents(WORKLOADS[title], { count: 6_000, clients: 30, isViolated, timeouts })])
+    const firstFailure = (events: ReadonlyArray<HistoryEvent>) => {
+      const online = new OnlineJudge(WORKLOADS[title].object)
+      const verdicts = events.map((event) => online.record(event).verdict)
+      return [verdicts.at(-1), verdicts.findIndex((verdict) => verdict !== "consistent")]
+    }
+    const offending = violated.findIndex((event, at) => JSON.stringify(event) !== JSON.stringify(correct[at]))
+    expect([firstFailure(correct), firstFailure(violated)]).toEqual([["consistent", -1], ["inconsistent", offending]])
+  })
+
+  slow("needs no more memory for a long history of 30 clients", () => {
+    const online = new OnlineJudge(WORKLOADS["counter"].object)
+    const events = workloadEvents(WORKLOADS["counter"], { count: 40_000, clients: 30, isViolated: false })
+    const liveBytesAfter = (count: number): number => {
+      for (let left = count; left > 0; left--) online.record(events.next().value)
+      collectGarbage()
+      return process.memoryUsage().heapUsed
+    }
+    const before = liveBytesAfter(10_000)
+    // The generator keeps about 40 bytes for each operation.
+    expect((liveBytesAfter(60_000) - before) / 30_000).toBeLessThan(120)
+    expect(online.record(events.next().value).verdict).toBe("consistent")
+  })
+})
 
 describe("OnlineJudge", () => {
   it.each(slowRows(subjects))("agrees with the offline check on every prefix: $name", async (subject) => {
