@@ -128,7 +128,7 @@ export const DATA_WORKLOADS: { readonly [title: string]: Workload } = {
     object: made("log"),
     next: ({ index, updates }) =>
       below(4) === 0 ? { _tag: "Read", from: Math.max(0, updates - 5) } : { _tag: "Append", value: index },
-    ...staleRead({ _tag: "Read", from: -1 }, { _tag: "Append", value: -1 }),
+    ...staleRead({ _tag: "Read", from: -1 }, ...[-1, -2].map((value) => ({ _tag: "Append", value }))),
   },
   "bank, 5 accounts": {
     object: made("bank", { initial: { 0: 20, 1: 20, 2: 20, 3: 20, 4: 20 } }),

@@ -10,10 +10,9 @@
 import { registersOf } from "../../../../src/history/registers.ts"
 import type { Criterion } from "../consistency.ts"
 import type { HistoryVerdict } from "../history-verdict.ts"
-import { isCompleted, type Operations } from "../recorded-operation.ts"
+import type { Operations } from "../recorded-operation.ts"
 import { violationOf } from "../violation.ts"
-import { anyObject } from "./decider.ts"
-import { orderWithExpiry } from "./expiring-search.ts"
+import { expiringTimeouts } from "./expiring-search.ts"
 import {
   bankTotal,
   causalRegisters,
@@ -27,7 +26,7 @@ import {
   versionsInTime,
 } from "./fast-paths.ts"
 import { generalSearch } from "./general-search.ts"
-import { type Decider, eachTask, type HistoryCheck, Inquiry } from "./inquiry.ts"
+import { type Decider, type HistoryCheck, Inquiry } from "./inquiry.ts"
 import { acrossPartitions, firstTieAcrossPartitions } from "./locality.ts"
 import { LONG_HISTORY, registerWitnesses } from "./long-registers.ts"
 import { longestOrder } from "./longest-order.ts"
@@ -42,9 +41,6 @@ import {
   singlePartitions,
 } from "./program-order-shortcuts.ts"
 import { refutedWindow, WINDOW_STEPS } from "./window.ts"
-
-/** The exact search copes with this many updates whose outcome is unknown. */
-const FEW_TIMEOUTS = 8
 
 /** Long histories of plain reads and writes. If a register has no witness, a window around the failure may refute it. */
 const longRegisters: Decider = {
@@ -74,19 +70,6 @@ const longRegisters: Decider = {
     }
     return undefined
   },
-}
-
-/** Updates with unknown outcomes take effect soon, or never. */
-const expiringTimeouts: Decider = {
-  levels: ["linearizable"],
-  objects: anyObject,
-  can: "confirm",
-  decide: eachTask((task, { check: { bytes, few = FEW_TIMEOUTS, hasTime }, criterion }) => {
-    const { recorded, threads } = task.threads
-    const isWorthwhile = criterion.isAtomic && recorded.filter((one) => !isCompleted(one)).length > few
-    const order = isWorthwhile ? orderWithExpiry(criterion.object, threads, bytes, hasTime) : undefined
-    return order && task.operationsAt(order)
-  }),
 }
 
 /** The deciders by name, in the order in which they run. */
