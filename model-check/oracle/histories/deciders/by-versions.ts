@@ -78,7 +78,9 @@ export const byVersionsInTime = (object: JudgedObject, entries: ReadonlyArray<En
   sorted(object, entries, "earliest", checkByZones)
 
 /**
- * Decides sequential or causal consistency. A sequential witness is also a causal one. A replica must explain the results of
+ * Decides the entries of any partitions, in program order and by their times.
+ *
+ * A sequential witness is also a causal one. A replica must explain the results of
  * its process with all updates in program order, so a conflict refutes causal consistency if it needs only those results.
  */
 export const byVersionsInProgramOrder = (

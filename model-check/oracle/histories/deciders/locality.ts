@@ -15,9 +15,9 @@ import type { Criterion, JudgedObject, Threads } from "../consistency.ts"
 import { components, digraph } from "../cycle.ts"
 import type { HistoryVerdict } from "../history-verdict.ts"
 import { completedAt, isCompleted, type Operations, type RecordedOperation } from "../recorded-operation.ts"
+import { byVersionsInProgramOrder, hasVersions } from "./by-versions.ts"
 import { searchPartitions } from "./general-search.ts"
 import type { HistoryCheck } from "./inquiry.ts"
-import { linearizeJointly } from "./joint-registers.ts"
 import { type Listing, listingsOf, tiesIn, withoutTies } from "./program-order.ts"
 
 /** The first time at which a process completes an operation and invokes one on another partition, or `Infinity`. */
@@ -90,15 +90,16 @@ const jointly = (criterion: Criterion): Criterion => ({
     }),
 })
 
-/** A witness of several partitions together, if the fast path for registers finds one. */
-const registerWitness = (
+/** A witness of several partitions together, if their results name versions that can be sorted. */
+const sortedWitness = (
   { object, threadsOf }: Criterion,
   operations: Operations,
   hasTime: () => boolean,
 ): Operations | undefined => {
-  if (!("apply" in object)) return undefined
-  const { recorded, threads } = threadsOf(operations, new Set(operations.filter(isCompleted)), undefined)
-  return linearizeJointly(object, threads, hasTime)?.map((entry) => recorded[entry])
+  if (!hasVersions(object)) return undefined
+  const threads = threadsOf(operations, { has: isCompleted }, undefined)
+  const found = byVersionsInProgramOrder(object, threads, false, hasTime)
+  return found && "order" in found ? found.order.map((entry) => threads.recorded[entry]) : undefined
 }
 
 /**
@@ -130,7 +131,7 @@ export const acrossPartitions = (
     const alone = groups.filter(({ length }) => length === 1).flat()
     const groupOf = indexed(groups.filter(({ length }) => length > 1).map((group) => group.flatMap((at) => lists[at])))
     const joined = [...Map.groupBy(operations.filter((one) => groupOf.has(one)), (one) => groupOf.get(one)).values()]
-    const found = joined.map((list) => registerWitness(criterion, list, check.hasTime))
+    const found = joined.map((list) => sortedWitness(criterion, list, check.hasTime))
     const verdict = searchPartitions(check, jointly(criterion), joined.filter((_, at) => found[at] === undefined))
     if (verdict.verdict !== "consistent") return verdict
     const searched = verdict.witnesses.values()

@@ -1,15 +1,15 @@
 /**
  * Orders {@link Versions} in program order, by a depth-first topological sort that learns from its cycles.
  *
- * An operation waits for the previous one of its process, and for the lower ranks of its block. A blind write also waits
- * for the blocks that are known to precede its own, and for the rest of its partition's *open* block. Only that last wait
- * is a choice. A cycle without a choice refutes the history. In a cycle with one, the opposite order of the two blocks is
- * forced. With several, the sort reverses one as a guess. The problem is NP-complete (Gibbons and Korach, *Testing shared
- * memories*, 1997), so it may give up, but one partition needs no guess.
+ * An operation waits for the previous one of its process, for those that returned before it if real time counts, and for the
+ * lower ranks of its block. A blind write also waits for the blocks that are known to precede its own, and for the rest of
+ * its partition's *open* block. Only that last wait is a choice. A cycle without a choice refutes the history. In a cycle
+ * with one, the opposite order of the two blocks is forced. With several, the sort reverses one as a guess. The problem is
+ * NP-complete (Gibbons and Korach, *Testing shared memories*, 1997), so it may give up, but one partition needs no guess.
  *
  * @module
  */
-import type { Entry } from "../../../../src/history/entry-table.ts"
+import { type Entry, predecessorsIn } from "../../../../src/history/entry-table.ts"
 import { digraph, shortCycles } from "../cycle.ts"
 import type { VersionBlock, Versions } from "./versions.ts"
 import type { ZoneVerdict } from "./zones.ts"
@@ -32,7 +32,7 @@ interface Precedence {
 }
 
 /** Why an entry waits for another. */
-type Wait = "program" | "rank" | Precedence
+type Wait = "program" | "time" | "rank" | Precedence
 
 /** The entries from which some precedences follow. */
 const reasonsOf = (entries: ReadonlyArray<number>, premises: ReadonlyArray<Precedence>): ReadonlyArray<number> => {
@@ -66,6 +66,36 @@ const programOrderOf = ({ blockOf }: Versions, threads: ReadonlyArray<ReadonlyAr
   return { precedences, previous }
 }
 
+/** Lists of entries that are each taken from the front. No entry is in two of them. */
+class Queues {
+  readonly #lists: ReadonlyArray<ReadonlyArray<number>>
+  readonly #places: Int32Array
+  /** By list: all entries before this index are in the order. */
+  readonly #taken: Int32Array
+  /** By entry: its index in its list, or the greatest integer. */
+  readonly #index: Int32Array
+
+  /** @param places - by entry: its index in the order, or -1. */
+  constructor(lists: ReadonlyArray<ReadonlyArray<number>>, places: Int32Array) {
+    this.#lists = lists
+    this.#places = places
+    this.#taken = new Int32Array(lists.length)
+    this.#index = new Int32Array(places.length).fill(2 ** 31 - 1)
+    for (const entries of lists) entries.forEach((entry, index) => this.#index[entry] = index)
+  }
+
+  /** The first entry of a list that is not in the order, or -1. */
+  first(list: number): number {
+    const entries = this.#lists[list]
+    while (this.#taken[list] < entries.length && this.#places[entries[this.#taken[list]]] >= 0) this.#taken[list]++
+    return this.#taken[list] < entries.length ? entries[this.#taken[list]] : -1
+  }
+
+  putBack(list: number, entry: number): void {
+    this.#taken[list] = Math.min(this.#taken[list], this.#index[entry])
+  }
+}
+
 /** An order of entries that can be extended and undone. */
 class Sort {
   readonly order: Array<number> = []
@@ -75,46 +105,60 @@ class Sort {
   wait: Wait = "program"
   readonly #versions: Versions
   readonly #previous: Int32Array
-  /** By entry: its index in `#members`. */
-  readonly #index: Int32Array
+  readonly #predecessors: ReturnType<typeof predecessorsIn>
+  /** One list each: the entries in the order in which they are tried, and the completed ones in response order. */
+  readonly #roots: Queues
+  readonly #responses: Queues
 
   // By block.
-  readonly #members: ReadonlyArray<ReadonlyArray<number>>
-  /** All members before this index are in the order. */
-  readonly #taken: Int32Array
+  readonly #members: Queues
   readonly #after: ReadonlyArray<Array<Precedence>>
   /** For an initial block: the blocks of its partition that have been opened. */
   readonly #opened: ReadonlyArray<Array<VersionBlock> | undefined>
 
-  constructor(versions: Versions, previous: Int32Array) {
-    const { blocks } = versions
+  constructor(versions: Versions, previous: Int32Array, guide: ArrayLike<number>) {
+    const { blockOf, blocks, entries } = versions
+    const places = this.places = new Int32Array(previous.length).fill(-1)
+    const placed = [...entries.keys()].filter((entry) => blockOf[entry] !== undefined)
+    const completed = placed.filter((entry) => entries[entry].answer !== undefined)
     this.#versions = versions
     this.#previous = previous
-    this.places = new Int32Array(previous.length).fill(-1)
-    this.#index = new Int32Array(previous.length)
-    this.#members = blocks.map((block) => versions.byHighRank(block))
-    for (const members of this.#members) members.forEach((entry, index) => this.#index[entry] = index)
-    this.#taken = new Int32Array(blocks.length)
+    this.#predecessors = predecessorsIn(entries)
+    // The difference of two infinite times is NaN.
+    this.#roots = new Queues([placed.toSorted((one, other) => guide[one] - guide[other] || 0)], places)
+    this.#responses = new Queues([
+      completed.toSorted((one, other) => entries[one].returned - entries[other].returned || 0),
+    ], places)
+    this.#members = new Queues(blocks.map((block) => versions.byHighRank(block)), places)
     this.#after = blocks.map(() => [])
     this.#opened = blocks.map((block) => block.initial === undefined ? [block] : undefined)
   }
 
+  /** The entry to try next, or -1 if the order is complete. */
+  get root(): number {
+    return this.#roots.first(0)
+  }
+
   /** An entry that must be taken before this one, or -1. */
   awaitedBy(entry: number): number {
-    const { blockOf, high, low } = this.#versions
+    const { blockOf, entries, high, low } = this.#versions
     const previous = this.#previous[entry]
     if (previous >= 0 && this.places[previous] < 0) return this.#waitFor(previous, "program")
+    const due = this.#responses.first(0)
+    if (due >= 0 && entries[due].returned < entries[entry].invoked) return this.#waitFor(due, "time")
+    const tied = this.#predecessors.get(entry)?.find((earlier) => this.places[earlier] < 0)
+    if (tied !== undefined) return this.#waitFor(tied, "time")
     const later = blockOf[entry]!
     if (later.write !== entry) {
-      const first = this.#firstLeftIn(later)
+      const first = this.#members.first(later.number)
       return high[first] < low[entry] ? this.#waitFor(first, "rank") : -1
     }
     for (const precedence of this.#after[later.number]) {
-      const first = this.#firstLeftIn(precedence.earlier)
+      const first = this.#members.first(precedence.earlier.number)
       if (first >= 0) return this.#waitFor(first, precedence)
     }
     const earlier = this.#opened[later.initial!.number]!.at(-1)!
-    const first = this.#firstLeftIn(earlier)
+    const first = this.#members.first(earlier.number)
     const kind = earlier.initial === undefined ? "forced" : "opened"
     return first < 0 ? -1 : this.#waitFor(first, { earlier, later, kind, entries: [], premises: [] })
   }
@@ -125,18 +169,19 @@ class Sort {
     if (block.write === entry) this.#opened[block.initial!.number]!.push(block)
   }
 
-  /** Adds a precedence, and undoes the order from the start of its later block. Returns the entries that it has removed. */
-  add(precedence: Precedence): ReadonlyArray<number> {
+  /** Adds a precedence, and undoes the order from the start of its later block. */
+  add(precedence: Precedence): void {
     const { number, write } = precedence.later
     this.#after[number].push(precedence)
     const removed = this.places[write!] < 0 ? [] : this.order.splice(this.places[write!])
     for (const entry of removed) {
       const block = this.#versions.blockOf[entry]!
       this.places[entry] = -1
-      this.#taken[block.number] = Math.min(this.#taken[block.number], this.#index[entry])
+      this.#roots.putBack(0, entry)
+      this.#responses.putBack(0, entry)
+      this.#members.putBack(block.number, entry)
       if (block.write === entry) this.#opened[block.initial!.number]!.pop()
     }
-    return removed
   }
 
   remove(guess: Precedence): void {
@@ -147,13 +192,6 @@ class Sort {
   #waitFor(entry: number, wait: Wait): number {
     this.wait = wait
     return entry
-  }
-
-  /** The member of a block with the lowest rank that is not in the order, or -1. */
-  #firstLeftIn({ number }: VersionBlock): number {
-    const members = this.#members[number]
-    while (this.#taken[number] < members.length && this.places[members[this.#taken[number]]] >= 0) this.#taken[number]++
-    return this.#taken[number] < members.length ? members[this.#taken[number]] : -1
   }
 }
 
@@ -168,7 +206,7 @@ const cycleIn = ({ blocks }: Versions, precedences: ReadonlyArray<Precedence>): 
 }
 
 /**
- * Looks for an order that respects program order and the versions.
+ * Looks for an order that respects program order, the times of the entries, and the versions.
  *
  * @param threads - the entries of each process. One without a result takes effect at its place, or never.
  * @param guide - by entry: the time at which it has probably taken effect.
@@ -183,21 +221,17 @@ export const orderVersions = (
   const { precedences, previous } = programOrderOf(versions, threads)
   const cycle = cycleIn(versions, precedences)
   if (cycle !== undefined) return { wrong: versions.withEvidence(cycle) }
-  const sort = new Sort(versions, previous)
+  const sort = new Sort(versions, previous, guide)
   for (const precedence of precedences) sort.add(precedence)
-  const roots = [...previous.keys()].filter((entry) => versions.blockOf[entry] !== undefined)
-    .toSorted((one, other) => guide[one] - guide[other] || 0)
-  const rootIndex = new Int32Array(previous.length)
-  roots.forEach((entry, index) => rootIndex[entry] = index)
 
   /** The entries that wait, each for the next; why they do; and by entry its index among them, or -1. */
   const [path, waits, depthOf] = [Array<number>(), Array<Wait>(), new Int32Array(previous.length).fill(-1)]
-  let [root, longest, seed] = [0, 0, 1]
-  for (let credit = Math.min(MAX_CREDIT, CREDIT * roots.length); credit > 0; credit--) {
+  let [longest, seed] = [0, 1]
+  for (let credit = Math.min(MAX_CREDIT, CREDIT * (previous.length + 1)); credit > 0; credit--) {
     if (path.length === 0) {
-      while (root < roots.length && sort.places[roots[root]] >= 0) root++
-      if (root === roots.length) return { order: sort.order }
-      depthOf[roots[root]] = path.push(roots[root]) - 1
+      const { root } = sort
+      if (root < 0) return { order: sort.order }
+      depthOf[root] = path.push(root) - 1
     }
     const entry = path.at(-1)!
     const awaited = sort.awaitedBy(entry)
@@ -230,9 +264,7 @@ export const orderVersions = (
     if (choice.kind === "guess") sort.remove(choice)
     if (choice.kind === "guess" && choices.length > 1) continue
     const kind = choices.length === 1 ? "forced" : "guess"
-    for (const removed of sort.add({ earlier: choice.later, later: choice.earlier, kind, entries, premises })) {
-      root = Math.min(root, rootIndex[removed])
-    }
+    sort.add({ earlier: choice.later, later: choice.earlier, kind, entries, premises })
   }
   return undefined
 }

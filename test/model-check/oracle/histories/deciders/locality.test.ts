@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { criterionOf } from "../../../../../model-check/oracle/histories/consistency.ts"
-import { linearizeJointly } from "../../../../../model-check/oracle/histories/deciders/joint-registers.ts"
+import { byVersionsInProgramOrder } from "../../../../../model-check/oracle/histories/deciders/by-versions.ts"
 import { readsFrom } from "../../../../../model-check/oracle/histories/deciders/reads-from.ts"
 import { isCompleted } from "../../../../../model-check/oracle/histories/recorded-operation.ts"
 import { explain, judge, keyValueStore, type RecordedOperation } from "../../../../../model-check/oracle/index.ts"
@@ -83,21 +83,24 @@ it.each([{}, { time: 1 }, { versions: 2 }])(
   },
 )
 
-it.each([0, 1])("the fast path for registers agrees with brute force, with reads stale by %i", async (time) => {
-  const seen = { found: 0, none: 0 }
-  await fc.assert(
-    fc.property(histories(2), (history) => {
-      const inOrder = history.toSorted((one, other) => one.invoked - other.invoked)
-      const { threadsOf } = criterionOf(store, inOrder, "linearizable", time)
-      const { threads } = threadsOf(inOrder, new Set(history.filter(isCompleted)), undefined)
-      fc.pre(readsFrom(store, threads.flat()) !== undefined)
-      const isFound = linearizeJointly(store, threads) !== undefined
-      expect(isFound).toBe(bruteForce(subject, history, { consistency: "linearizable", time }))
-      seen[isFound ? "found" : "none"]++
-    }),
-    reaching(1_500, { found: 1, none: 1 }, () => seen),
-  )
-})
+it.each([0, 1])(
+  "sorting the versions of several keys agrees with brute force, with reads stale by %i",
+  async (time) => {
+    const seen = { found: 0, none: 0 }
+    await fc.assert(
+      fc.property(histories(2), (history) => {
+        const inOrder = history.toSorted((one, other) => one.invoked - other.invoked)
+        const { threadsOf } = criterionOf(store, inOrder, "linearizable", time)
+        const threads = threadsOf(inOrder, new Set(history.filter(isCompleted)), undefined)
+        fc.pre(readsFrom(store, threads.threads.flat()) !== undefined)
+        const isFound = "order" in byVersionsInProgramOrder(store, threads, false, () => true)!
+        expect(isFound).toBe(bruteForce(subject, history, { consistency: "linearizable", time }))
+        seen[isFound ? "found" : "none"]++
+      }),
+      reaching(1_500, { found: 1, none: 1 }, () => seen),
+    )
+  },
+)
 
 const storeBuffering = [
   put("p", "x", 1, 0, 1),
