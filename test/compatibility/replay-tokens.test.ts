@@ -10,7 +10,7 @@ interface Stored {
   readonly notes: ReadonlyArray<string>
 }
 
-const stored = ["0.4.0", "0.7.0", "0.18.0", "0.19.0"].flatMap((release) =>
+const stored = ["0.4.0", "0.7.0", "0.18.0", "0.19.0", "0.20.0"].flatMap((release) =>
   readFileSync(new URL(`${release}/replay-tokens.jsonl`, import.meta.url), "utf8").trim().split("\n")
     .map((line) => ({ release, ...JSON.parse(line) as Stored }))
 )

@@ -17,7 +17,7 @@ export const scheduleTask = (
   actor: Actor,
   description: string,
   callback: () => void,
-  details: Pick<PendingEvent, "lane" | "preemptedAt" | "stack" | "thread">,
+  details: Pick<PendingEvent, "fiber" | "lane" | "preemptedAt" | "stack" | "thread">,
 ): void => {
   const { environment } = actor
   const run = inCurrentContext(callback)

@@ -7,12 +7,11 @@ const transaction = (isFixed: boolean) =>
   PgClient.PgClient.use((sql) =>
     sql.withTransaction(Effect.gen(function*() {
       const [row] = yield* sql<{ balance: number }>`select * from wallet ${sql.literal(isFixed ? "for update" : "")}`
-      yield* sql`update wallet set balance = ${row.balance + 10}`
+      yield* sql`update wallet set balance = ${row.balance + 10}` // lost update
     }))
   )
 
-// A fiber has no stack, so its statements get the line that runs it.
-export const deposit = (isFixed: boolean): Promise<void> => runtime.runPromise(transaction(isFixed)) // lost update
+export const deposit = (isFixed: boolean): Promise<void> => runtime.runPromise(transaction(isFixed))
 
 export const query = (text: string): Promise<unknown> =>
   runtime.runPromise(PgClient.PgClient.use((sql) => sql.unsafe(text)))

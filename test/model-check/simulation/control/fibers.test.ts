@@ -131,3 +131,11 @@ it("rejects a remote whose methods return Effects", async () => {
     world.process("a", () => db.get())
   })).rejects.toThrow("db.get returns an Effect")
 })
+
+it.each([false, true])("does not cut off a fiber merely because it is preemptible (runFor: %s)", async (isTimed) => {
+  const { cut } = await simulate((world) => {
+    world.process("a", Effect.replicateEffect(Effect.sync(() => {}), 200))
+    if (isTimed) world.runFor(1_000)
+  }, { maxSteps: 50 })
+  expect(cut).toBe(0)
+})

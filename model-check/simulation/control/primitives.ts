@@ -1,0 +1,139 @@
+/**
+ * Observes where Effect's primitive operations are built, and when they run. Effect has no public way to do that, so
+ * this is the only module that relies on its internals: a primitive's constructor assigns its argument, the run loop
+ * calls a method of its prototype, and each `yield*` uses the same class of iterator.
+ *
+ * The hooks change no step of any fiber. They are tried out when they are installed, since another release of Effect may
+ * work differently.
+ *
+ * @module
+ */
+import { Deferred, Effect, Fiber, Queue, Ref } from "effect"
+import { Interception } from "./interception.ts"
+
+/** A fiber of Effect, whatever its result. */
+export type AnyFiber = Fiber.Fiber<unknown, unknown>
+
+/** Receives what Effect does. Each method runs inside the operation that it reports. */
+export interface PrimitiveObserver {
+  built(primitive: object): void
+  evaluates(primitive: object, fiber: AnyFiber): void
+  /** A generator has reached a `yield*`, or continues after it. */
+  yields(hasResult: boolean): void
+  forked(fiber: AnyFiber): void
+}
+
+const EVALUATE = "~effect/Effect/evaluate"
+
+/** One operation of each kind that runs a callback, or uses shared state. Combinators only push continuations. */
+const samples = (): ReadonlyArray<Effect.Effect<unknown>> => {
+  const ref = Ref.makeUnsafe(0)
+  const queue = Effect.runSync(Queue.unbounded<number>())
+  Queue.offerUnsafe(queue, 0)
+  return [
+    Effect.sync(() => {}),
+    Effect.suspend(() => Effect.void),
+    Effect.withFiber(() => Effect.void),
+    Effect.callback((resume) => resume(Effect.void)),
+    Ref.get(ref),
+    Ref.set(ref, 1),
+    Deferred.succeed(Deferred.makeUnsafe<number>(), 0),
+    Queue.take(queue),
+  ]
+}
+
+const hooks = new Interception()
+
+let observer: () => PrimitiveObserver | undefined
+
+/** The prototype of the fibers whose operations are observed. It is `null` if the hooks do not work. */
+let observedFibers: object | null | undefined
+
+const hookPrimitive = (prototype: any, argument: PropertyKey): void => {
+  const evaluate = prototype[EVALUATE]
+  hooks.redefine(prototype, argument, {
+    set(this: object, value: unknown) {
+      Object.defineProperty(this, argument, { value, writable: true, enumerable: true, configurable: true })
+      observer()?.built(this)
+    },
+  })
+  hooks.replace(prototype, EVALUATE, function(this: object, fiber: AnyFiber) {
+    observer()?.evaluates(this, fiber)
+    return evaluate.call(this, fiber)
+  })
+}
+
+const hookIterator = (prototype: any): void => {
+  const { next } = prototype
+  hooks.replace(prototype, "next", function(this: unknown, value: unknown) {
+    const result = next.call(this, value)
+    observer()?.yields(result.done)
+    return result
+  })
+}
+
+/** The constructor of a fiber sets its first context, while its parent is still the current fiber. */
+const hookFiber = (prototype: any): void => {
+  const { setContext } = prototype
+  hooks.replace(prototype, "setContext", function(this: AnyFiber, ...args: Array<unknown>) {
+    if (this.context === undefined) observer()?.forked(this)
+    return setContext.apply(this, args)
+  })
+}
+
+/** Whether the hooks report each sample, and each `yield*`. */
+const areReliable = (): boolean => {
+  const built = new Set<object>()
+  const evaluated = new Set<object>()
+  let results = 0
+  const counting: PrimitiveObserver = {
+    built: (primitive) => void built.add(primitive),
+    evaluates: (primitive) => void evaluated.add(primitive),
+    yields: (hasResult) => void (results += Number(hasResult)),
+    forked: () => {},
+  }
+  observer = () => counting
+  const effects = samples()
+  Effect.runSync(Effect.gen(function*() {
+    for (const effect of effects) yield* effect
+    yield* Effect.void
+  }))
+  return results === effects.length + 1 && effects.every((effect) => built.has(effect) && evaluated.has(effect))
+}
+
+const install = (): object | null => {
+  observer = () => undefined
+  const kinds = new Map(samples().map((sample) => [Object.getPrototypeOf(sample), Reflect.ownKeys(sample)[0]]))
+  const iterator = Object.getPrototypeOf(Effect.void[Symbol.iterator]())
+  const fiber = Object.getPrototypeOf(Effect.runFork(Effect.void))
+  const hasMethods = Object.hasOwn(iterator, "next") && kinds.keys().every((kind) => Object.hasOwn(kind, EVALUATE))
+  if (!hasMethods) return null
+  for (const [prototype, argument] of kinds) hookPrimitive(prototype, argument)
+  hookIterator(iterator)
+  hookFiber(fiber)
+  if (areReliable()) return fiber
+  hooks.restore()
+  return null
+}
+
+/**
+ * Installs the hooks, and returns whether they work. They slow every Effect program down, so a simulation has none until
+ * an execution needs them.
+ *
+ * @param current - gives the observer of the running code, if it has one.
+ */
+export const observePrimitives = (current: typeof observer): boolean => {
+  if (observedFibers === undefined) observedFibers = install()
+  observer = current
+  return observedFibers !== null
+}
+
+/** Whether the hooks see the operations of a fiber. Those of a second copy of Effect have other prototypes. */
+export const isObserved = (fiber: AnyFiber): boolean => Object.getPrototypeOf(fiber) === observedFibers
+
+/** Removes the hooks when the last simulation ends. */
+export const releasePrimitives = (interception: Interception): void =>
+  interception.onRestore(() => {
+    hooks.restore()
+    observedFibers = undefined
+  })
