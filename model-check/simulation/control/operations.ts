@@ -11,7 +11,7 @@
 import { Effect, Fiber } from "effect"
 import { type Actor, currentActor, type Environment, type FiberTask } from "../base/actor.ts"
 import { mix, mixText } from "../base/hash.ts"
-import { callSites, captureStack, lineIn, packageAt, type SourceLine } from "../base/source-place.ts"
+import { callSites, captureStack, isProjectSite, lineIn, packageAt, type SourceLine } from "../base/source-place.ts"
 import type { Trace } from "../reporting/trace.ts"
 import { type AnyFiber, isObserved, observePrimitives, type PrimitiveObserver } from "./primitives.ts"
 
@@ -91,6 +91,7 @@ export class Operations implements PrimitiveObserver {
   /** By the hash of a position in the project, since a stack is slow to format and to parse. */
   readonly #lines = new Map<number, SourceLine | undefined>()
   #traced = 0
+  #isNextInert = false
   /** The last fiber that has run. A client may send its request from a later tick of that step. */
   #latest: { readonly fiber: AnyFiber; readonly step: number } | undefined
 
@@ -129,15 +130,21 @@ export class Operations implements PrimitiveObserver {
     this.#fibers.set(fiber, { position, steps: 0, forkedAt: reached, reached })
   }
 
+  suspends(isInert: boolean): void {
+    this.#isNextInert = isInert
+  }
+
   /** Describes a task that the current fiber schedules. Twin fibers, and the rounds of a loop, have the same points. */
   taskOf(actor: Actor): FiberTask {
     const fiber = Fiber.getCurrent()
+    const isInert = this.#isNextInert
+    this.#isNextInert = false
     if (fiber === undefined) return {}
     // Nothing shows which operations of another copy of Effect are its own.
     if (!isObserved(fiber)) this.onUserCode?.()
     const whereabouts = this.#whereabouts(fiber)
     const point = mix(whereabouts.position, whereabouts.steps++)
-    return { point, onOvertaken: this.#trace && (() => this.preempted(actor, fiber)) }
+    return { point, isInert, onOvertaken: this.#trace && (() => this.preempted(actor, fiber)) }
   }
 
   /** The line for a call or timer that Effect makes on behalf of the user's code. */
@@ -169,7 +176,7 @@ export class Operations implements PrimitiveObserver {
     if (this.#trace === undefined) return { hash }
     const find = (): SourceLine | undefined => lineIn(captureStack())
     // The line of a package's operation is that of its caller.
-    return { hash, line: packageAt(site) === "" ? this.#lines.getOrInsertComputed(hash, find) : find() }
+    return { hash, line: isProjectSite(site) ? this.#lines.getOrInsertComputed(hash, find) : find() }
   }
 
   #ran(fiber: AnyFiber, { hash, line }: Origin, isFinished: boolean): void {

@@ -21,6 +21,8 @@ export interface PrimitiveObserver {
   /** A generator has reached a `yield*`, or continues after it. */
   yields(hasResult: boolean): void
   forked(fiber: AnyFiber): void
+  /** A fiber is about to schedule its next operation, which `isInert` if it only pushes the callback of a `flatMap`. */
+  suspends(isInert: boolean): void
 }
 
 const EVALUATE = "~effect/Effect/evaluate"
@@ -49,14 +51,16 @@ let observer: () => PrimitiveObserver | undefined
 /** The prototype of the fibers whose operations are observed. It is `null` if the hooks do not work. */
 let observedFibers: object | null | undefined
 
-const hookPrimitive = (prototype: any, argument: PropertyKey): void => {
-  const evaluate = prototype[EVALUATE]
+const hookConstruction = (prototype: object, argument: PropertyKey): void =>
   hooks.redefine(prototype, argument, {
     set(this: object, value: unknown) {
       Object.defineProperty(this, argument, { value, writable: true, enumerable: true, configurable: true })
       observer()?.built(this)
     },
   })
+
+const hookEvaluation = (prototype: any): void => {
+  const evaluate = prototype[EVALUATE]
   hooks.replace(prototype, EVALUATE, function(this: object, fiber: AnyFiber) {
     observer()?.evaluates(this, fiber)
     return evaluate.call(this, fiber)
@@ -74,7 +78,12 @@ const hookIterator = (prototype: any): void => {
 
 /** The constructor of a fiber sets its first context, while its parent is still the current fiber. */
 const hookFiber = (prototype: any): void => {
-  const { setContext } = prototype
+  const { setContext, yieldNow } = prototype
+  const flatMap: unknown = Object.getPrototypeOf(Effect.flatMap(Effect.never, () => Effect.void))
+  hooks.replace(prototype, "yieldNow", function(this: AnyFiber, next: object, ...args: Array<unknown>) {
+    observer()?.suspends(Object.getPrototypeOf(next ?? {}) === flatMap)
+    return yieldNow.call(this, next, ...args)
+  })
   hooks.replace(prototype, "setContext", function(this: AnyFiber, ...args: Array<unknown>) {
     if (this.context === undefined) observer()?.forked(this)
     return setContext.apply(this, args)
@@ -91,6 +100,7 @@ const areReliable = (): boolean => {
     evaluates: (primitive) => void evaluated.add(primitive),
     yields: (hasResult) => void (results += Number(hasResult)),
     forked: () => {},
+    suspends: () => {},
   }
   observer = () => counting
   const effects = samples()
@@ -108,7 +118,12 @@ const install = (): object | null => {
   const fiber = Object.getPrototypeOf(Effect.runFork(Effect.void))
   const hasMethods = Object.hasOwn(iterator, "next") && kinds.keys().every((kind) => Object.hasOwn(kind, EVALUATE))
   if (!hasMethods) return null
-  for (const [prototype, argument] of kinds) hookPrimitive(prototype, argument)
+  for (const [prototype, argument] of kinds) {
+    hookConstruction(prototype, argument)
+    hookEvaluation(prototype)
+  }
+  // A success has no effect of its own, but it shows that a callback has run.
+  hookConstruction(Object.getPrototypeOf(Effect.void), Reflect.ownKeys(Effect.void)[0])
   hookIterator(iterator)
   hookFiber(fiber)
   if (areReliable()) return fiber

@@ -26,16 +26,24 @@ const CLOCK_REMEDY = "Connect as the owner of a default, function or view; drop 
 const startOf = ({ fixture: { timeline } }: Session): Pick<SimulationResult, "startDate"> =>
   timeline.wasRead ? { startDate: new Date(timeline.start).toISOString() } : {}
 
+const boundsOf = ({ bound, preemptions }: Progress): Pick<SimulationResult, "bound" | "preemptions"> => {
+  if (bound === undefined) return preemptions ? { preemptions } : {}
+  if (preemptions === undefined) return { bound }
+  // Each deviation of a schedule may be one that counts as two there.
+  const covered = Math.min(bound, Math.floor((preemptions.bound ?? 0) / 2))
+  return { bound: covered, preemptions: { ...preemptions, schedulerBound: bound } }
+}
+
 const coverageOf = (
-  { bound, cuts, executions, faults, session, steps }: Progress,
+  progress: Progress,
   warnings: ReadonlyArray<SimulationWarning>,
 ): Omit<SimulationResult, "verdict" | "report"> => ({
-  executions,
-  steps,
-  cut: cuts,
-  faults,
-  ...bound !== undefined && { bound },
-  ...startOf(session),
+  executions: progress.executions,
+  steps: progress.steps,
+  cut: progress.cuts,
+  faults: progress.faults,
+  ...boundsOf(progress),
+  ...startOf(progress.session),
   ...warnings.length > 0 && { warnings },
 })
 

@@ -35,11 +35,29 @@ const peakFaultsOf = ({ peakFaults }: Progress): string =>
   [...FAULTS, "partition" as const].flatMap((fault) => peakFaults[fault] ? `${fault}: ${peakFaults[fault]}` : [])
     .join(", ")
 
+const ofScheduler = ({ result }: Findings): string => result.preemptions ? " of Effect's scheduler" : ""
+
+const UNKNOWN_EFFECT = "The search does not know the internals of this release of Effect, so it must preempt fibers " +
+  "at every operation. Upgrade Touchstone, or set maxDeviations."
+
+const FEWER_FIBERS = "Fewer items or fibers need far fewer executions."
+
+const preemptionLines = ({ result: { preemptions } }: Findings): Lines => {
+  if (preemptions === undefined) return []
+  const { bound, executions } = preemptions
+  const tried = `Fibers could also be preempted in ${executions.toLocaleString("en-US")} of the executions`
+  if (!bound) return [`${tried}, which is too few to try each single preemption. ${FEWER_FIBERS}`]
+  return [
+    `${tried}. These cover all schedules with at most ${counted(bound, "deviation")}, ` +
+    "where a preemption within Effect's own code counts as two.",
+  ]
+}
+
 const headline = (findings: Findings): string => {
   const { progress, result: { reason } } = findings
   const executions = counted(progress.executions, "execution") + ofSearch(findings)
   return reason === undefined
-    ? `holds in all schedules (${executions}; ${peakFaultsOf(progress) || "no faults"})`
+    ? `holds in all schedules${ofScheduler(findings)} (${executions}; ${peakFaultsOf(progress) || "no faults"})`
     : `incomplete: no violation in ${executions}, but ${reason}`
 }
 
@@ -81,7 +99,9 @@ const shortcutLines = ({ facts, progress }: Findings): Lines => {
 const coverageLines = (findings: Findings): Lines => {
   const { facts: { sharing }, progress } = findings
   const { bound, cut, session: { assumptions, settings } } = progress
-  const lines = bound === undefined ? [] : [`All schedules with at most ${counted(bound, "deviation")} have passed.`]
+  const schedules = `All schedules${ofScheduler(findings)}`
+  const lines = bound === undefined ? [] : [`${schedules} with at most ${counted(bound, "deviation")} have passed.`]
+  if (progress.hasUnknownEffect) lines.push(UNKNOWN_EFFECT)
   const faults = peakFaultsOf(progress)
   if (faults !== "") lines.push(`The most faults in one execution were ${faults}.`)
   if (settings.search !== "exhaustive" || cut !== undefined) return lines
@@ -105,6 +125,7 @@ const searchLines = (findings: Findings, { isLimited, limits }: Basis & { kind: 
   const { assumptions = [], reason, replay } = findings.result
   return [
     headline(findings),
+    ...preemptionLines(findings),
     ...isLimited ? coverageLines(findings) : [],
     ...reason === undefined ? shortcutLines(findings) : [],
     ...warningLines(findings, reason),

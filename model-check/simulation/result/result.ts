@@ -5,6 +5,7 @@
  */
 import type { SpaceTime } from "../../report/diagram/space-time.ts"
 import type { SimulatedViolation } from "../base/ending.ts"
+import type { Preemptions } from "../base/preemptions.ts"
 import type { SimulatedFault } from "../base/simulated-fault.ts"
 import type { SimulationAssumption } from "../base/simulation-assumption.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
@@ -20,7 +21,8 @@ import type { Progress } from "../search/progress.ts"
  */
 export interface SimulationResult {
   /**
-   * - `holds`: every schedule within the fault budgets ran to its end without a violation;
+   * - `holds`: every schedule within the fault budgets ran to its end without a violation, except for those that
+   *   {@link preemptions} leaves out;
    * - `violated`: one has a violation, and repeated it when run again;
    * - `incomplete`: none was found, but a limit was reached, the search was random or a replay, or the scenario
    *   has not tested what it says. Or an execution has failed, but did not repeat that, or correct code may fail too.
@@ -47,6 +49,8 @@ export interface SimulationResult {
   readonly diagram?: SpaceTime
   /** All schedules with at most this many deviations have passed. Absent if no such bound was completed. */
   readonly bound?: number
+  /** Present if the scenario has fibers of Effect, and the search has not preempted them in every way. */
+  readonly preemptions?: Preemptions
   /** Present if the verdict is `violated`. */
   readonly violation?: SimulatedViolation
   /** The value for the option `replay` that reruns the violation, or else an execution that was cut off. */
