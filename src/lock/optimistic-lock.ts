@@ -163,20 +163,6 @@ export type OptimisticPhase = typeof OptimisticPhase.Type
  *
  * @param update - the number to add.
  * @param maxAttempts - the maximum number of writes before it gives up.
- *
- * @category Database locks
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { optimisticClient } from "touchstone/lock"
- *
- * const client = optimisticClient("store", 1, 2)
- * const refused = { _tag: "Message", message: { _tag: "Refused", attempt: 0, value: 7, version: 3 } } as const
- * const writing = { ...client.start.state, phase: "writing" } as const
- * const reaction = react("c1", client, writing, refused, { now: 0, from: "store" })
- * // It recomputes from the current record, and retries.
- * reaction._tag === "Next" && [reaction.state, reaction.commands.length] // => [{ phase: "writing", refusals: 1 }, 1]
- * ```
  */
 export const optimisticClient = (store: string, update: number, maxAttempts: number) => {
   const { next, process, send } = machine({
