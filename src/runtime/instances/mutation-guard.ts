@@ -8,18 +8,13 @@
  *
  * @module
  */
-import { Cause, Option, Result, Schema } from "effect"
+import { Cause, Option, Result, Schema, Struct } from "effect"
 import { invalid } from "../../model/validation/definition.ts"
 import { contentsOf as hiddenContentsOf } from "../../model/values/contents.ts"
 import { isObject, isPlain } from "../../model/values/plain.ts"
 import { handlerName } from "../../system/process/discarded-commands.ts"
-import type { AnyProcess, Event, LocalState } from "../../system/process/process.ts"
-
-/** The contents of a container at one time, with its keys, and a function that puts them back. */
-interface Contents {
-  readonly values: ReadonlyArray<unknown>
-  readonly restore: () => void
-}
+import { isUnchanged } from "../../system/process/earlier-process.ts"
+import { type AnyProcess, type Event, fieldsOf, type LocalState } from "../../system/process/process.ts"
 
 /** The keys of the fields that hold an object's data. An instance of another class may fill a cache when it is read. */
 const dataKeysOf = (value: object): ReadonlyArray<string> | undefined => {
@@ -31,49 +26,57 @@ const dataKeysOf = (value: object): ReadonlyArray<string> | undefined => {
   return Object.keys(constructor.fields as object).filter((key) => Object.hasOwn(value, key))
 }
 
-const contentsOf = (value: object): Contents | undefined => {
-  if (Array.isArray(value)) {
-    const values = value.slice()
-    const restore = (): void => {
-      value.length = values.length
-      Object.assign(value, values)
+/** Stands for a derived field. That may be expensive, so no getter is called. */
+const DERIVED = Symbol("derived")
+
+/**
+ * Appends the contents of a container to a list, with each key before its value.
+ *
+ * @returns false if the object is no container that can be compared.
+ */
+const listContents = (container: object, list: Array<unknown>): boolean => {
+  if (Array.isArray(container) || container instanceof Set || container instanceof Uint8Array) {
+    for (const element of container) list.push(element)
+  } else if (container instanceof Map) {
+    container.forEach((value, key) => list.push(key, value))
+  } else if (container instanceof Date) {
+    list.push(container.getTime())
+  } else {
+    const keys = dataKeysOf(container)
+    if (keys === undefined) return false
+    for (const key of keys) {
+      const property = Object.getOwnPropertyDescriptor(container, key)!
+      list.push(key, property.get === undefined ? property.value : DERIVED)
     }
-    return { values, restore }
   }
-  if (value instanceof Set) {
-    const values = [...value]
-    const restore = (): void => {
-      value.clear()
-      for (const member of values) value.add(member)
+  return true
+}
+
+/** Gives a container the contents that {@link listContents} has listed. */
+const restore = (container: object, contents: ReadonlyArray<any>): void => {
+  if (Array.isArray(container)) {
+    container.length = contents.length
+    Object.assign(container, contents)
+  } else if (container instanceof Set) {
+    container.clear()
+    for (const member of contents) container.add(member)
+  } else if (container instanceof Uint8Array) {
+    container.set(contents)
+  } else if (container instanceof Map) {
+    container.clear()
+    for (let at = 0; at < contents.length; at += 2) container.set(contents[at], contents[at + 1])
+  } else if (container instanceof Date) {
+    container.setTime(contents[0])
+  } else {
+    const properties = Object.getOwnPropertyDescriptors(container)
+    for (const key of dataKeysOf(container)!) Reflect.deleteProperty(container, key)
+    for (let at = 0; at < contents.length; at += 2) {
+      const [key, value] = contents.slice(at, at + 2)
+      const property = value === DERIVED ? properties[key] : { value, writable: true, enumerable: true }
+      // A sealed object has kept its keys.
+      Reflect.defineProperty(container, key, { ...property, configurable: !Object.hasOwn(container, key) })
     }
-    return { values, restore }
   }
-  if (value instanceof Map) {
-    const entries = [...value]
-    const restore = (): void => {
-      value.clear()
-      for (const [key, entry] of entries) value.set(key, entry)
-    }
-    return { values: entries.flat(), restore }
-  }
-  if (value instanceof Date) {
-    const time = value.getTime()
-    return { values: [time], restore: () => value.setTime(time) }
-  }
-  if (value instanceof Uint8Array) {
-    const values = Array.from(value)
-    return { values, restore: () => value.set(values) }
-  }
-  const keys = dataKeysOf(value)
-  if (keys === undefined) return undefined
-  // A derived field may be expensive, so no getter is called.
-  const properties = keys.map((key) => Object.getOwnPropertyDescriptor(value, key)!)
-  const values = properties.map((property) => property.value).concat(keys)
-  const restore = (): void => {
-    for (const key of dataKeysOf(value)!) Reflect.deleteProperty(value, key)
-    keys.forEach((key, at) => Object.defineProperty(value, key, properties[at]))
-  }
-  return { values, restore }
 }
 
 /** The objects that are frozen at every depth. */
@@ -85,57 +88,90 @@ const isConstant = (value: unknown): boolean => !isObject(value) || constants.ha
 const isProtected = (container: object): boolean =>
   Object.isFrozen(container) && (Array.isArray(container) || isPlain(container))
 
-/** The containers of a state that a handler could change. */
-const containersOf = (state: LocalState): ReadonlyArray<readonly [container: object, contents: Contents]> => {
-  const containers: Array<readonly [object, Contents]> = []
-  const frozen: Array<readonly [object, Contents]> = []
-  const reached = new Set<object>([state])
+/**
+ * The containers that a handler could change, and their contents at one time. Those of container `i` run from
+ * `starts[i]` to `starts[i + 1]`. One list for all is several times faster than one for each.
+ */
+interface Listing {
+  readonly containers: ReadonlyArray<object>
+  readonly starts: ReadonlyArray<number>
+  readonly contents: ReadonlyArray<unknown>
+}
+
+const listingOf = (state: object): Listing => {
+  const containers: Array<object> = []
+  const starts = [0]
+  const contents: Array<unknown> = []
+  const frozen: Array<readonly [container: object, parts: ReadonlyArray<unknown>]> = []
+  const reached = new Set([state])
+  const reach = (part: unknown): unknown => isConstant(part) || reached.add(part as object)
   for (const container of reached) {
-    const contents = contentsOf(container)
-    // A `Chunk`, a `HashMap` and the like cannot change, but their elements can.
-    const parts = contents?.values ?? [hiddenContentsOf(container)?.data]
-    for (const part of parts) if (!isConstant(part)) reached.add(part as object)
-    if (contents !== undefined) (isProtected(container) ? frozen : containers).push([container, contents])
+    const start = contents.length
+    if (!listContents(container, contents)) {
+      // A `Chunk`, a `HashMap` and the like cannot change, but their elements can.
+      reach(hiddenContentsOf(container)?.data)
+      continue
+    }
+    for (let at = start; at < contents.length; at++) reach(contents[at])
+    if (isProtected(container)) {
+      frozen.push([container, contents.splice(start)])
+    } else {
+      containers.push(container)
+      starts.push(contents.length)
+    }
   }
   // In reverse, the parts come before their container. One with a shared part may have to wait for a later call.
-  for (const [container, { values }] of frozen.toReversed()) if (values.every(isConstant)) constants.add(container)
-  return containers
+  for (const [container, parts] of frozen.toReversed()) if (parts.every(isConstant)) constants.add(container)
+  return { containers, starts, contents }
 }
 
 /** Undoes every change in place, and returns whether there was one. */
-const undoChanges = (containers: ReturnType<typeof containersOf>): boolean => {
+const undoChanges = ({ containers, contents, starts }: Listing): boolean => {
   let hasChanged = false
-  for (const [container, { restore, values }] of containers) {
-    const current = contentsOf(container)?.values
-    if (current?.length === values.length && values.every((value, at) => Object.is(value, current[at]))) continue
+  containers.forEach((container, index) => {
+    const start = starts[index]
+    const end = starts[index + 1]
+    const current: Array<unknown> = []
+    listContents(container, current)
+    if (current.length === end - start && current.every((value, at) => Object.is(value, contents[start + at]))) return
     hasChanged = true
-    restore()
-  }
+    restore(container, contents.slice(start, end))
+  })
   return hasChanged
 }
 
+/** Whether all handlers are those of a shipped protocol, which its suite has checked. */
 const isShipped = (process: AnyProcess): boolean =>
-  (["receive", "timers", "inputs"] as const).every((kind) => {
+  isUnchanged(process) && (["receive", "timers", "inputs"] as const).every((kind) => {
     const names = process.shipped?.[kind]
     return names !== undefined && Object.keys(process[kind]).every((name) => names.includes(name))
   })
 
+/** The fields of the shipped roles of a composed process, such as Raft's log. The other roles do not receive them. */
+const shippedFieldsOf = (process: AnyProcess): ReadonlyArray<string> => {
+  if (isShipped(process)) return Object.keys(fieldsOf(process))
+  if (!isUnchanged(process)) return []
+  return Object.entries(process.wrapped?.roles ?? {})
+    .flatMap(([role, played]) => shippedFieldsOf(played).map((field) => `${role}.${field}`))
+}
+
 /** Calls the handler of an event. If that changes the state in place, the change is undone, and the call throws. */
 export type MutationGuard = <A>(state: LocalState, event: Event, call: () => A) => A
 
-/** The guard of a process. A shipped process needs none, since its suite has checked it. */
+/** The guard of a process. A shipped process needs none. */
 export const mutationGuard = (name: string, process: AnyProcess): MutationGuard => {
   if (isShipped(process)) return (_state, _event, call) => call()
+  const shippedFields = shippedFieldsOf(process)
   return (state, event, call) => {
-    const containers = containersOf(state)
+    const listing = listingOf(shippedFields.length === 0 ? state : Struct.omit(state, shippedFields))
     let reaction: ReturnType<typeof call>
     try {
       reaction = call()
     } catch (error) {
-      undoChanges(containers)
+      undoChanges(listing)
       throw error
     }
-    if (undoChanges(containers)) {
+    if (undoChanges(listing)) {
       throw invalid(
         `the handler ${handlerName(event)} of ${name} changes its state in place, which the log would miss; ` +
           "pass a changed copy to next, such as { ...state, items: [...state.items, item] }",

@@ -1,6 +1,7 @@
 import { Chunk, Effect, HashMap, Option, Result, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { machine, named, system, unordered } from "../../../src/index.ts"
+import { composedProcess, machine, named, system, unordered } from "../../../src/index.ts"
+import { raftServer } from "../../../src/replication/index.ts"
 import { mutationGuard } from "../../../src/runtime/instances/mutation-guard.ts"
 import { collectedLog } from "./logged.ts"
 import { running, simulated, until } from "./simulated.ts"
@@ -140,6 +141,12 @@ describe("a frozen part of a state", () => {
     expect(listings).toBe(0)
   })
 
+  it("is restored if it is only sealed", () => {
+    const state = Object.seal({ n: 0 })
+    expect(() => step(state, () => void state.n++)).toThrow("changes its state in place")
+    expect(state).toEqual({ n: 0 })
+  })
+
   it.each<[string, object, (part: any) => void]>([
     ["an object in it", { inner: { n: 0 } }, (part) => part.inner.n++],
     ["a Map", new Map(), (part) => part.set(1, 1)],
@@ -148,5 +155,36 @@ describe("a frozen part of a state", () => {
     const state = Object.freeze({ parts: Object.freeze([Object.freeze(part)]) })
     step(state)
     expect(() => step(state, () => change(part))).toThrow("changes its state in place")
+  })
+})
+
+describe("the state of a shipped protocol", () => {
+  const { input, next, process } = machine({
+    volatile: { items: Schema.Array(Schema.Int) },
+    messages: Schema.TaggedStruct("Ping", {}),
+  })
+  const mine = process({ initial: { items: [] }, inputs: { touch: input((state) => next(state)) } })
+  const object = { initial: 0, apply: (sum: number) => [sum, sum] as const }
+  const raft = raftServer({ self: "s1", servers: ["s1"], clients: ["c1"], object })
+  const composed = composedProcess({ raft, mine })
+  /** Whether the guard notices a push onto a field. */
+  const isCompared = (guarded: any, field: string): boolean => {
+    const state = { ...guarded.start.state, [field]: [] }
+    const step = () => mutationGuard("a", guarded)(state, { _tag: "Timer", timer: "t" }, () => state[field].push(1))
+    return Result.isFailure(Result.try(step))
+  }
+
+  it("is not compared, even beside a role of the user's", () => {
+    expect(isCompared(raft, "log")).toBe(false)
+    expect([isCompared(composed, "raft.log"), isCompared(composed, "mine.items")]).toEqual([false, true])
+    const nested = composedProcess({ inner: composed })
+    expect([isCompared(nested, "inner.raft.log"), isCompared(nested, "inner.mine.items")]).toEqual([false, true])
+  })
+
+  it("is compared if the user has replaced a handler", () => {
+    const replaced = (built: any) => ({ ...built, receive: { ...built.receive, Request: next } })
+    expect(isCompared(replaced(raft), "log")).toBe(true)
+    expect(isCompared(replaced(composed), "raft.log")).toBe(true)
+    expect(isCompared(composedProcess({ raft: replaced(raft), mine }), "raft.log")).toBe(true)
   })
 })
