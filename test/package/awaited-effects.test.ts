@@ -1,5 +1,6 @@
-import { Context, Effect, Exit, Layer, Schema, type Scope } from "effect"
+import { Context, Effect, Exit, Fiber, Layer, Option, Schema, type Scope } from "effect"
 import assert from "node:assert"
+import { once } from "node:events"
 import { inspect } from "node:util"
 import { describe, expect, expectTypeOf, it } from "vitest"
 import { holdsInSimulation } from "../../model-check/simulation/index.ts"
@@ -179,6 +180,33 @@ describe("an awaited call of a node", () => {
         await assert.rejects(withLock(c1)((() => {}) as never), /return an Effect or a promise/)
         expect(await withLock(c1)(async () => Effect.succeed("run"))).toBe("run")
       })
+    }).pipe(running))
+
+  it("signals an async section that is interrupted or has lost its lease, and no other", () =>
+    Effect.gen(function*() {
+      const lock = tokenLock({ clients: 1, lease: { term: 9, lease: 10 }, requests: "unbounded", network, clock: {} })
+      yield* serve(lock, { name: "server", ...node() })
+      const c1 = yield* serve(lock, { name: "c1", ...node() })
+      expect((yield* withLock(c1)(async (_, signal) => signal)).aborted).toBe(false)
+      for (const isInterrupted of [true, false]) {
+        const entered = Promise.withResolvers<void>()
+        let hasLeft = false
+        const caller = yield* Effect.forkChild(
+          withLock(c1)(async (_, signal) => {
+            entered.resolve()
+            await once(signal, "abort")
+            await new Promise(setImmediate)
+            hasLeft = true
+            signal.throwIfAborted()
+          }),
+        )
+        yield* Effect.promise(() => entered.promise)
+        yield* isInterrupted ? Fiber.interrupt(caller) : c1.choose("release")
+        const exit = yield* Fiber.await(caller)
+        expect(Exit.findErrorOption(exit).pipe(Option.map(({ _tag }) => _tag)))
+          .toEqual(isInterrupted ? Option.none() : Option.some("LeaseEnded"))
+        expect(hasLeft).toBe(true)
+      }
     }).pipe(running))
 
   it("keeps a backend busy until an async request has settled", async () => {

@@ -37,9 +37,9 @@ export class LeaseEnded extends Data.TaggedError("LeaseEnded")<{ readonly node: 
 type ClientState = { readonly phase: string }
 type Client<S = ClientState, I extends string = "acquire" | "release"> = ServedNode<S, unknown, I>
 
-/** Runs an Effect under a lock. A function receives the client's state at the grant. */
+/** Runs an Effect under a lock. A function receives the client's state at the grant, and a signal to stop. */
 type Guard<S> = <A, E = never, R = never>(
-  section: Effect.Effect<A, E, R> | ((granted: S) => Effect.Effect<A, E, R> | PromiseLike<A>),
+  section: Effect.Effect<A, E, R> | ((granted: S, signal: AbortSignal) => Effect.Effect<A, E, R> | PromiseLike<A>),
 ) => Awaitable<A, E | LeaseEnded | CallError, R>
 
 const WITHOUT_SECTION = "withLock(…) alone acquires nothing; give it the critical section, as in withLock(…)(effect)"
@@ -120,6 +120,11 @@ const guardOf =
     const extending = options === undefined
       ? Effect.never
       : Effect.forever(Effect.delay(client.choose("extend", {}, lock), options.extendEvery))
+    const entered = (granted: ClientState) => {
+      if (Effect.isEffect(section)) return section
+      const controller = new AbortController()
+      return callbackEffect("the critical section", () => section(granted, controller.signal), () => controller.abort())
+    }
     // The extensions outlast the race, which waits for the finalizers of an interrupted section.
     const guarded = (granted: ClientState) =>
       Effect.acquireUseRelease(
@@ -127,7 +132,7 @@ const guardOf =
         (extensions) =>
           Effect.raceFirst(
             Effect.raceFirst(ended, Fiber.join(extensions)),
-            callbackEffect("the critical section", () => Effect.isEffect(section) ? section : section(granted)),
+            entered(granted),
           ),
         Fiber.interrupt,
       )
@@ -162,8 +167,9 @@ const guardOf =
  * Acquires a lock, runs an Effect, and releases the lock. If the lease ends first, the Effect is interrupted, and the
  * result is {@link LeaseEnded}. It waits as long as the lock is taken or unreachable; `Effect.timeout` limits that.
  *
- * The section may also be an async function. That cannot be interrupted, so the call waits for it even after a timeout
- * or the end of the lease, and releases the lock only then.
+ * The section may also be an async function. That cannot be interrupted, so a timeout or the end of the lease aborts the
+ * signal in its second argument: `withLock(client)((_, signal) => fetch(url, { signal }))`. The call still waits for
+ * the promise, and releases the lock only then.
  *
  * Any process is a client that has a `phase`, and the inputs `acquire` and `release`. The sections of one client run
  * sequentially, so a section must not take its own lock again.
