@@ -4,6 +4,7 @@
  * @module
  */
 import type { Actor } from "../base/actor.ts"
+import { invalid } from "../base/simulation-error.ts"
 import type { Network } from "../remote/connection.ts"
 import type { Controller } from "../remote/controller.ts"
 import { Backend } from "./backend.ts"
@@ -43,6 +44,14 @@ export const clockObserver = (network: Controller, name: string, actor: Actor): 
       network.agenda.isClockRead = true
     },
     usedRealClock: (command) => warn(`${command} uses the real clock of ${name}, not virtual time`),
+    leftRealExpiry: (command, key) => {
+      // A TTL of the setup becomes virtual, as a seeded one does, and no time passes after the last step.
+      if (!network.isScheduling) return
+      throw invalid(
+        `${command} has given the key ${key} of ${name} a TTL on the real clock, so it would not expire in virtual ` +
+          "time; for the simulation, set that TTL with PEXPIRE, or in a script that runs with EVAL",
+      )
+    },
     usedForeignKey: (key) =>
       warn(
         `the key ${key} of ${name} expires on the real clock, since this execution has not set its TTL; delete or ` +

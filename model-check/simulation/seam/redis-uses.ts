@@ -10,20 +10,11 @@
  *
  * @module
  */
+import { ONE_KEY } from "../redis/commands.ts"
 import type { Network } from "../remote/connection.ts"
 import type { TableUse } from "../scheduling/tables.ts"
 
-/** These commands use only the key that is their first argument, and never block. */
-const ONE_KEY = new Set(
-  `GET GETDEL GETEX GETSET SET SETEX PSETEX SETNX APPEND STRLEN INCR INCRBY INCRBYFLOAT DECR DECRBY
-  TYPE EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST TTL PTTL
-  HGET HMGET HGETALL HEXISTS HKEYS HLEN HSET HMSET HSETNX HINCRBY HDEL
-  LPUSH RPUSH LPOP RPOP LINDEX LLEN LPOS LRANGE LREM LTRIM SADD SREM SCARD SISMEMBER SMEMBERS
-  ZADD ZINCRBY ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE ZPOPMIN ZCARD ZCOUNT ZSCORE ZRANGE ZRANGEBYSCORE ZREVRANGE
-  XADD XLEN XRANGE XTRIM`.split(/\s+/),
-)
-
-/** So do these, if they have no other argument. */
+/** Like those of {@link ONE_KEY}, these use only their first argument, if they have no other. */
 const ANY_KEYS = new Set(["DEL", "UNLINK", "EXISTS", "MGET"])
 
 /** The uses of an opaque command. Like any other, it commutes with the code of clients, and with PostgreSQL. */
