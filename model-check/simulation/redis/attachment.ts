@@ -8,6 +8,7 @@ import { invalid } from "../base/simulation-error.ts"
 import type { Network } from "../remote/connection.ts"
 import type { Controller } from "../remote/controller.ts"
 import { Backend } from "./backend.ts"
+import type { Command } from "./driver.ts"
 import type { ClockObserver } from "./server.ts"
 
 const backends = new WeakMap<Network, Backend>()
@@ -31,6 +32,13 @@ export const backendOf = (network: Controller, remote: Actor): Backend => {
     return backend.close().finally(() => backend.cleanups.forEach((cleanup) => cleanup()))
   })
   return backend
+}
+
+/** Shows an `EVALSHA` that fails with `NOSCRIPT`. It takes no step, so a counterexample would otherwise lack it. */
+export const traceMissingScript = (network: Controller, remote: Actor, actor: Actor, command: Command): void => {
+  if (network.trace === undefined || !network.isScheduling) return
+  const request = backendOf(network, remote).scripts.describe(command)
+  network.trace.note(actor, `${actor.name} → ${remote.name}: ${request} (fails with NOSCRIPT)`)
 }
 
 /** Reports how the commands of an actor use the clock of a server. */

@@ -268,6 +268,7 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
   it("explains why it does not run a script whose source it has never seen", async () => {
     const digest = await send("SCRIPT", "LOAD", "return 'loaded outside'")
     const { report } = await run((world) => world.process("a", () => send("EVALSHA", digest, "0")))
+    expect(report).toContain(`a → redis: EVALSHA ${digest} 0 (fails with NOSCRIPT)`)
     expect(report).toMatch(/NOSCRIPT[^]*load it in each execution, through a simulated client/)
   })
 

@@ -149,6 +149,19 @@ describe("the data after a failover", () => {
     expect(old.violation).toBeUndefined()
   })
 
+  it("has a write that WAITAOF has confirmed for a replica, and may lack it after a timeout", async () => {
+    const replies = new Set<string>()
+    const synced = (redis: Redis) => redis.set("key", 1).then(() => redis.call("WAITAOF", 1, 1, 50)).then(String)
+    const { violation } = await survives(async (redis) => {
+      const reply = await synced(redis)
+      replies.add(reply)
+      return reply === "1,1"
+    })
+    expect([violation, replies]).toEqual([undefined, new Set(["1,1", "1,0"])])
+    expect((await survives((redis) => redis.set("key", 1).then(() => redis.call("WAITAOF", 1, 0, 50)))).verdict)
+      .toBe("violated")
+  })
+
   it.each([["MOVE key 1"], ["FLUSHALL"], ["COPY key other DB 1"]])("is an error after %s", async (command) => {
     const [name, ...args] = words(command)
     await expect(survives((redis) => redis.set("key", 1).then(() => redis.call(name, args))))
@@ -165,7 +178,7 @@ describe("a client", () => {
         await sleep(10).then(() => redis.evalsha(digest, 0))
       })
     )
-    expect(report).toMatch(/^violated[^]*fails over[^]*NOSCRIPT/)
+    expect(report).toMatch(/^violated[^]*fails over[^]*a → redis: EVALSHA e0e1f9\w+ 0 \(fails with NOSCRIPT\)/)
     expect(report).not.toContain("Warning")
   })
 

@@ -315,7 +315,7 @@ describe("an execution that does not repeat is an error", () => {
       for (const name of "ab") world.process(name, async () => isCached ||= await load())
     })).rejects.toMatchObject({
       reason: "unrepeatable",
-      message: expect.stringContaining("\nIn another execution, it led to:\n  a → db()\n"),
+      message: expect.stringMatching(/\nIn another execution, it led to:\n {2}a → db\(\)\n[^]*only on first use/),
     })
   })
 
