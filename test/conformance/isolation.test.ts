@@ -31,7 +31,8 @@ afterAll(async () => {
 beforeEach(async () => {
   history = []
   await sessions[0]?.query(`
-    DROP TABLE IF EXISTS registers, lists;
+    DROP TABLE IF EXISTS registers, lists, bookings;
+    CREATE TABLE bookings (minute integer PRIMARY KEY, guest text NOT NULL);
     CREATE TABLE registers (key text PRIMARY KEY, value integer, version integer NOT NULL DEFAULT 0);
     INSERT INTO registers (key) VALUES ('x'), ('y');
     CREATE TABLE lists (key text PRIMARY KEY, value integer[] NOT NULL DEFAULT '{}');
@@ -128,6 +129,37 @@ test.each<[Level, "" | " and a version column", string, ReadonlyArray<Plan>, Rea
   const verdict = judgeTransactions("serializable", history)
   expect(verdict.verdict === "inconsistent" ? verdict.anomalies.map(({ name }) => name) : []).toEqual(anomalies)
   expect(history.filter(({ outcome }) => outcome._tag === "Ok")).toHaveLength(plans.length)
+})
+
+/** Looks for bookings within one hour, and returns a function that books a minute of it if there were none. */
+const look = async (client: number, level: Level) => {
+  const { end, session, steps } = await begin(client, level)
+  const [from, to, minute, guest] = [60, 120, 90 + 15 * client, `guest ${client}`]
+  const { rows: entries } = await session.query(
+    "SELECT minute::text AS key, guest AS value FROM bookings WHERE minute >= $1 AND minute < $2",
+    [from, to],
+  )
+  steps.push({ _tag: "ReadRange", from, to, entries })
+  return () =>
+    end(async () => {
+      if (entries.length > 0) return
+      steps.push({ _tag: "Write", key: String(minute), value: guest })
+      await session.query("INSERT INTO bookings VALUES ($1, $2)", [minute, guest])
+    })
+}
+
+test.each<[Level, ReadonlyArray<string>, number]>([
+  ["REPEATABLE READ", ["write skew"], 2],
+  ["SERIALIZABLE", [], 1],
+])("%s: reports two bookings of one free hour exactly if both are made", async (level, anomalies, made) => {
+  for (const [client, first] of [await look(0, level), await look(1, level)].entries()) {
+    let book = first
+    while (!await book()) book = await look(client, level)
+  }
+  expect((await sessions[0].query("SELECT * FROM bookings")).rowCount).toBe(made)
+  const verdict = judgeTransactions("serializable", history)
+  expect(verdict.verdict === "inconsistent" ? verdict.anomalies.map(({ name }) => name) : []).toEqual(anomalies)
+  expect(judgeTransactions("snapshot-isolation", history).verdict).toBe("consistent")
 })
 
 test.each<[Level, IsolationLevel]>([

@@ -29,8 +29,8 @@ export const levels = [
  *   stale, but a transaction that reads several keys may see a later write without an earlier one to another key;
  * - `strict-serializable`: that order respects real time between all transactions.
  *
- * Repeatable read (Adya's PL-2.99) differs from `serializable` only in predicate reads. All reads here are by key, so
- * the two coincide.
+ * Repeatable read (Adya's PL-2.99) differs from `serializable` only in predicate reads, so the two coincide for a
+ * history without range reads. A range read shares with another transaction each key in its range that was ever written.
  *
  * @category Transactions
  */

@@ -7,13 +7,13 @@
  * @module
  */
 import type { Dependency, DependencyGraph } from "./dependency-graph.ts"
-import type { RecordedTransaction } from "./recorded-transaction.ts"
+import type { KeyedTransaction } from "./recorded-transaction.ts"
 
 /** Adds the real-time dependencies among some committed transactions. Returns the new number of nodes. */
 const addRealTime = (
   dependencies: Array<Dependency>,
   first: number,
-  transactions: ReadonlyArray<RecordedTransaction>,
+  transactions: ReadonlyArray<KeyedTransaction>,
   numbers: ReadonlyArray<number>,
 ): number => {
   let nodes = first
@@ -59,7 +59,7 @@ const addRealTime = (
  */
 export const withRealTime = (
   graph: DependencyGraph,
-  transactions: ReadonlyArray<RecordedTransaction>,
+  transactions: ReadonlyArray<KeyedTransaction>,
   committed: Uint8Array,
   perKey: boolean,
 ): DependencyGraph => {

@@ -19,6 +19,8 @@ export type TransactionValue = string | number
  * a read shows the order of the writes. For a register, the database may report a `revision` that increases with each
  * version, like etcd's `mod_revision`; if all revisions are known, so is the version order.
  *
+ * No step deletes a key. To test deletions, write a unique value that marks the key as deleted, and read it like any other.
+ *
  * @category Transactions
  */
 export type TransactionStep<Key extends string | number = string> =
@@ -27,6 +29,26 @@ export type TransactionStep<Key extends string | number = string> =
   | { readonly _tag: "Write"; readonly key: Key; readonly value: TransactionValue; readonly revision?: number }
   /** The value is `null` if the key had never been written. */
   | { readonly _tag: "Read"; readonly key: Key; readonly value: TransactionValue | null; readonly revision?: number }
+  /**
+   * Reads all registers whose keys lie in a range. A key in the range that `entries` omits was read as absent. Numeric
+   * bounds compare numbers, and strings are compared by code point. If a limit has cut the scan short, end the range at
+   * the last key, and leave that entry out.
+   */
+  | {
+    readonly _tag: "ReadRange"
+    /** The inclusive lower bound; none by default. */
+    readonly from?: string | number
+    /** The exclusive upper bound; none by default. */
+    readonly to?: string | number
+    /** The keys that were found, in any order. */
+    readonly entries: ReadonlyArray<{ readonly key: Key; readonly value: TransactionValue }>
+  }
+
+/** A step that reads a range of keys. */
+export type RangeRead = Extract<TransactionStep, { readonly _tag: "ReadRange" }>
+
+/** A step on one key. */
+export type KeyStep = Exclude<TransactionStep, RangeRead>
 
 /**
  * One transaction of a history. A process runs its transactions sequentially. Times are numbers in any unit, from one
@@ -56,27 +78,39 @@ export interface RecordedTransaction<Key extends string | number = string> {
   readonly unreadableTime?: string
 }
 
-const isValue = (value: unknown): boolean =>
+/** A transaction without range reads. */
+export interface KeyedTransaction extends RecordedTransaction {
+  readonly steps: ReadonlyArray<KeyStep>
+}
+
+/** The error for a step that deletes a key. */
+export const NO_DELETIONS = "deletions are not supported; write a unique value that marks the key as deleted"
+
+/** Whether a step may write this value. */
+export const isValue = (value: unknown): boolean =>
   typeof value === "string" || (typeof value === "number" && !Number.isNaN(value))
 
-const reasonAgainst = (step: TransactionStep): string | undefined => {
+const reasonAgainst = (step: KeyStep): string | undefined => {
   switch (step._tag) {
     case "Append":
     case "Write":
-      return isValue(step.value) ? undefined : "a written value must be a string or a number"
+      if (isValue(step.value)) return undefined
+      return `a written value must be a string or a number${step.value === null ? ` (${NO_DELETIONS})` : ""}`
     case "Read":
       return step.value === null || isValue(step.value) ? undefined : "a read must return a string, a number or null"
     case "ReadList":
       return Array.isArray(step.values) && step.values.every(isValue)
         ? undefined
         : "a list read must return an array of strings and numbers"
-    default:
-      return `${JSON.stringify((step as { readonly _tag: unknown })._tag)} is not a kind of transaction step`
+    default: {
+      const { _tag } = step as { readonly _tag: unknown }
+      return _tag === "Delete" ? NO_DELETIONS : `${JSON.stringify(_tag)} is not a kind of transaction step`
+    }
   }
 }
 
 /** @throws {@link InvalidHistory} if the history is malformed, or cannot be checked. */
-export const validateTransactions = (transactions: ReadonlyArray<RecordedTransaction>): void => {
+export const validateTransactions = (transactions: ReadonlyArray<KeyedTransaction>): void => {
   validateHistory(transactions.map(({ invoked, outcome, process }) => ({
     process,
     operation: undefined,

@@ -9,7 +9,8 @@ import { extraOfTimed, outcomeIn, Process, Time } from "../formats/json-lines.ts
 import { byTag, JsonText, validator } from "../formats/json-text.ts"
 import type { ParsedLine } from "../formats/recording-reader.ts"
 import type { WrittenValue } from "../formats/text-values.ts"
-import type { keyNames } from "./key-names.ts"
+import type { KeyNames } from "./key-names.ts"
+import { NO_DELETIONS } from "./recorded-transaction.ts"
 
 const Key = Schema.Union([Schema.String, Schema.Int]).annotate({
   description: "a history must not have both 1 and \"1\"",
@@ -28,6 +29,11 @@ const steps = {
   Read: Schema.TaggedStruct("Read", { key: Key, value: Schema.NullOr(Value), revision }).annotate({
     description: "null if the key had never been written",
   }),
+  ReadRange: Schema.TaggedStruct("ReadRange", {
+    from: Schema.optionalKey(Key.annotate({ description: "the inclusive lower bound" })),
+    to: Schema.optionalKey(Key.annotate({ description: "the exclusive upper bound" })),
+    entries: Schema.NullOr(Schema.Array(Schema.Struct({ key: Key, value: Value }))),
+  }).annotate({ description: "of registers; a key in the range that entries omits was read as absent" }),
 }
 
 const Transaction = Schema.Struct({
@@ -80,16 +86,19 @@ const step = byTag("a step", steps)
  *
  * @throws UnreadableHistory
  */
-export const transactionLine = (written: WrittenValue, nameOf: ReturnType<typeof keyNames>): ParsedLine => {
+export const transactionLine = (written: WrittenValue, names: KeyNames): ParsedLine => {
   const json = new JsonText(written)
   json.validateSpelling(FIELDS)
   json.validate(shape)
   const { process, steps } = json.value as { readonly process: string | number; readonly steps: ReadonlyArray<any> }
-  steps.forEach((_, index) => json.validate(step, ["steps", index]))
-  const operation = steps.map((step, index) => {
-    const key = nameOf(step.key, (reason) => json.reject(["steps", index, "key"], reason))
+  const operation = steps.map((given, index) => {
+    const deletes = given?._tag === "Delete" || (given?._tag === "Write" && given.value === null)
+    if (deletes) json.reject(["steps", index], NO_DELETIONS)
+    json.validate(step, ["steps", index])
     // Go serialises a nil slice as null.
-    return step._tag === "ReadList" ? { ...step, key, values: step.values ?? [] } : { ...step, key }
+    if (given._tag === "ReadList") given.values ??= []
+    if (given._tag === "ReadRange") given.entries ??= []
+    return names.of(given, (reason) => json.reject(["steps", index, ..."key" in given ? ["key"] : []], reason))
   })
   return { entry: { process: String(process), operation, ...outcomeIn(json) }, extra: extraOfTimed(json.value, FIELDS) }
 }

@@ -10,6 +10,9 @@ import type { RecordedTransaction, TransactionStep } from "./recorded-transactio
 
 const show = (value: unknown): string => JSON.stringify(value)
 
+/** The most entries of a range read that are shown. */
+const MAX_ENTRIES = 8
+
 const stepText = (step: TransactionStep<string | number>): string => {
   switch (step._tag) {
     case "Append":
@@ -20,6 +23,11 @@ const stepText = (step: TransactionStep<string | number>): string => {
       return `read ${show(step.values)} from ${step.key}`
     case "Read":
       return `read ${show(step.value)} from ${step.key}`
+    case "ReadRange": {
+      const entries = step.entries.map(({ key, value }) => `${key}: ${show(value)}`)
+      const listed = entries.length > MAX_ENTRIES ? [...entries.slice(0, MAX_ENTRIES), "…"] : entries
+      return `read {${listed.join(", ")}} from [${step.from ?? "…"}, ${step.to ?? "…"})`
+    }
   }
 }
 

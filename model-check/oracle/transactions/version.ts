@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidHistory } from "../histories/recorded-operation.ts"
-import type { RecordedTransaction, TransactionStep, TransactionValue } from "./recorded-transaction.ts"
+import type { KeyedTransaction, TransactionStep, TransactionValue } from "./recorded-transaction.ts"
 
 /** The writer of each key's initial version. */
 export const NO_WRITER = -1
@@ -91,7 +91,7 @@ const valuesOf = (read: Extract<TransactionStep, { _tag: "Read" | "ReadList" }>)
  *
  * @throws {@link InvalidHistory} if a value is written to a key twice, which would make its reads ambiguous.
  */
-export const versionedKeys = (transactions: ReadonlyArray<RecordedTransaction>): ReadonlyArray<VersionedKey> => {
+export const versionedKeys = (transactions: ReadonlyArray<KeyedTransaction>): ReadonlyArray<VersionedKey> => {
   const keys = new Map<string, ReturnType<typeof versionedKey>>()
   transactions.forEach(({ outcome, steps }, index) => {
     for (const step of steps) {

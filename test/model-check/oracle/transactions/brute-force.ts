@@ -9,6 +9,7 @@
  * @module
  */
 import type { IsolationLevel, RecordedTransaction, TransactionValue } from "../../../../model-check/oracle/index.ts"
+import type { KeyStep, RangeRead } from "../../../../model-check/oracle/transactions/recorded-transaction.ts"
 
 type State = ReadonlyMap<string, ReadonlyArray<TransactionValue>>
 type History = ReadonlyArray<RecordedTransaction>
@@ -17,10 +18,38 @@ const isOk = ({ outcome }: RecordedTransaction): boolean => outcome._tag === "Ok
 const same = (one: ReadonlyArray<unknown>, other: ReadonlyArray<unknown>): boolean =>
   one.length === other.length && one.every((value, at) => value === other[at])
 
+const covers = ({ from, to }: RangeRead, key: string): boolean =>
+  (from === undefined || from <= key) && (to === undefined || key < to)
+
+/** The steps of a transaction as they concern one key. */
+const stepsOn = (key: string, transaction: RecordedTransaction): ReadonlyArray<KeyStep> =>
+  transaction.steps.flatMap((step): ReadonlyArray<KeyStep> => {
+    if (step._tag !== "ReadRange") return step.key === key ? [step] : []
+    const value = step.entries.find((entry) => entry.key === key)?.value ?? null
+    return covers(step, key) && isOk(transaction) ? [{ _tag: "Read", key, value }] : []
+  })
+
+const writtenBy = ({ steps }: RecordedTransaction): ReadonlySet<string> =>
+  new Set(steps.flatMap((step) => step._tag === "Append" || step._tag === "Write" ? [step.key] : []))
+
+/** The keys that a history names. */
+const keysIn = (history: History): ReadonlyArray<string> => [
+  ...new Set(
+    history.flatMap(({ steps }) => steps.flatMap((step) => step._tag === "ReadRange" ? step.entries : step))
+      .map(({ key }) => key),
+  ),
+]
+
 /** The state after a transaction, or undefined if its reads do not match `state`. */
 const after = (state: State, transaction: RecordedTransaction): State | undefined => {
   const next = new Map(state)
   for (const step of transaction.steps) {
+    if (step._tag === "ReadRange") {
+      const found = [...next].filter(([key]) => covers(step, key)).map(([key, [value]]) => `${key}=${value}`)
+      const read = step.entries.map(({ key, value }) => `${key}=${value}`)
+      if (isOk(transaction) && !same(read.toSorted(), found.toSorted())) return undefined
+      continue
+    }
     const values = next.get(step.key) ?? []
     if (step._tag === "Append") next.set(step.key, [...values, step.value])
     else if (step._tag === "Write") next.set(step.key, [step.value])
@@ -32,8 +61,14 @@ const after = (state: State, transaction: RecordedTransaction): State | undefine
   return next
 }
 
-const haveCommonKey = (one: RecordedTransaction, other: RecordedTransaction): boolean =>
-  one.steps.some(({ key }) => other.steps.some((step) => step.key === key))
+const haveCommonKey = (history: History) => (...pair: History): boolean =>
+  keysIn(history).some((key) => {
+    // A range stands only for the keys that are written.
+    const isWritten = history.some((one) => writtenBy(one).has(key))
+    return pair.every((one) =>
+      isWritten ? stepsOn(key, one).length > 0 : one.steps.some((step) => "key" in step && step.key === key)
+    )
+  })
 
 /** @param isOrdered - whether two transactions must respect real-time order. */
 const isSerializable = (
@@ -53,9 +88,6 @@ const isSerializable = (
     })
   return search(new Map(), history)
 }
-
-const writtenBy = ({ steps }: RecordedTransaction): ReadonlySet<string> =>
-  new Set(steps.filter(({ _tag }) => _tag === "Append" || _tag === "Write").map(({ key }) => key))
 
 const hasSnapshots = (history: History): boolean => {
   /** @param states - the initial state and the state after each commit; `written` has each commit's write set. */
@@ -101,7 +133,7 @@ const isReadCommitted = (history: History, isDirty: boolean): boolean => {
   const versionsOf = (among: History, key: string): ReadonlyArray<Written> =>
     among.flatMap((writer) =>
       writer.steps.flatMap((step) =>
-        step.key === key && (step._tag === "Append" || step._tag === "Write") ? [{ writer, value: step.value }] : []
+        (step._tag === "Append" || step._tag === "Write") && step.key === key ? [{ writer, value: step.value }] : []
       )
     )
   /** The dependency edges for a version order of a key, or undefined if the reads contradict it. */
@@ -110,8 +142,7 @@ const isReadCommitted = (history: History, isDirty: boolean): boolean => {
     const all = versionsOf(history, key)
     for (const reader of history.filter(isOk)) {
       const own: Array<TransactionValue> = []
-      for (const step of reader.steps) {
-        if (step.key !== key) continue
+      for (const step of stepsOn(key, reader)) {
         if (step._tag === "Append" || step._tag === "Write") {
           own.push(step.value)
           continue
@@ -134,7 +165,7 @@ const isReadCommitted = (history: History, isDirty: boolean): boolean => {
     }
     return edges
   }
-  const keys = [...new Set(history.flatMap(({ steps }) => steps.map(({ key }) => key)))]
+  const keys = keysIn(history)
   const explains = (committed: History): boolean => {
     const search = (left: ReadonlyArray<string>, edges: ReadonlyArray<readonly [unknown, unknown]>): boolean => {
       const [key, ...rest] = left
@@ -166,7 +197,7 @@ export const bruteForce = (level: IsolationLevel, history: History): boolean => 
     case "serializable":
       return isSerializable(happened, () => false)
     case "strict-serializable-per-key":
-      return isSerializable(happened, haveCommonKey)
+      return isSerializable(happened, haveCommonKey(history))
     case "strict-serializable":
       return isSerializable(happened, () => true)
   }

@@ -3,19 +3,15 @@
  *
  * @module
  */
-import type {
-  IsolationLevel,
-  RecordedTransaction,
-  TransactionStep,
-  TransactionValue,
-} from "../../../../model-check/oracle/index.ts"
+import type { IsolationLevel, TransactionValue } from "../../../../model-check/oracle/index.ts"
+import type { KeyedTransaction, KeyStep } from "../../../../model-check/oracle/transactions/recorded-transaction.ts"
 
 /** The values of each key. A register has at most one. */
 type State = ReadonlyMap<string, ReadonlyArray<TransactionValue>>
 
-type Write = Extract<TransactionStep, { readonly _tag: "Append" | "Write" }>
+type Write = Extract<KeyStep, { readonly _tag: "Append" | "Write" }>
 
-const isWrite = (step: TransactionStep): step is Write => step._tag === "Append" || step._tag === "Write"
+const isWrite = (step: KeyStep): step is Write => step._tag === "Append" || step._tag === "Write"
 
 const written = (before: ReadonlyArray<TransactionValue>, { _tag, value }: Write): ReadonlyArray<TransactionValue> =>
   _tag === "Append" ? [...before, value] : [value]
@@ -28,7 +24,7 @@ interface Transaction {
   readonly snapshot: State
   readonly version: number
   readonly isReader: boolean
-  readonly steps: Array<TransactionStep>
+  readonly steps: Array<KeyStep>
 }
 
 /** At the level `nothing`, writes are visible immediately and are not rolled back on abort. */
@@ -134,11 +130,11 @@ interface Client {
 export const record = (
   { clients, events, hasRevisions = false, isList, keys, level, lost, steps }: Workload,
   choose: Choose,
-): ReadonlyArray<RecordedTransaction> => {
+): ReadonlyArray<KeyedTransaction> => {
   const database = new Database(level)
-  const history: Array<RecordedTransaction> = []
+  const history: Array<KeyedTransaction> = []
   const busy = new Map<string, Client>()
-  const end = (process: string, { invoked, transaction }: Client, outcome: RecordedTransaction["outcome"]): void => {
+  const end = (process: string, { invoked, transaction }: Client, outcome: KeyedTransaction["outcome"]): void => {
     history.push({ process, steps: transaction?.steps ?? [], invoked, outcome })
   }
   for (let now = 0; now < events; now++) {
@@ -167,9 +163,9 @@ export const record = (
     }
   }
   for (const [process, client] of busy) end(process, client, { _tag: "Unknown" })
-  const withRevision = (step: TransactionStep): TransactionStep => {
+  const withRevision = (step: KeyStep): KeyStep => {
     const revision = "value" in step ? database.revisions.get(`${step.key} ${step.value}`) : undefined
-    return revision === undefined ? step : { ...step, revision } as TransactionStep
+    return revision === undefined ? step : { ...step, revision } as KeyStep
   }
   return hasRevisions
     ? history.map((one) => one.outcome._tag === "Ok" ? { ...one, steps: one.steps.map(withRevision) } : one)

@@ -11,6 +11,7 @@ import {
   type TransactionStep,
   type TransactionValue,
 } from "../../../../model-check/oracle/index.ts"
+import type { KeyedTransaction, KeyStep } from "../../../../model-check/oracle/transactions/recorded-transaction.ts"
 import { seededRandom } from "../../../src/balance/seeded-random.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
@@ -36,7 +37,7 @@ const chooser = (choices: ReadonlyArray<number>) => {
 
 /** Corrupts the result of one read. */
 const withCorruptRead = (
-  history: ReadonlyArray<RecordedTransaction>,
+  history: ReadonlyArray<KeyedTransaction>,
   which: number,
   choose: (count: number) => number,
 ) => {
@@ -47,7 +48,7 @@ const withCorruptRead = (
       (step._tag === "Append" || step._tag === "Write") && step.key === lie?.key ? [step.value] : []
     )
   )
-  const other = (step: TransactionStep): TransactionStep => {
+  const other = (step: KeyStep): KeyStep => {
     if (step !== lie) return step
     if (step._tag === "Read") return { ...step, value: [null, ...written][choose(written.length + 1)] ?? null }
     if (step._tag !== "ReadList") return step
