@@ -42,6 +42,8 @@ export interface RecordedOperation<Operation = unknown, Result = unknown> {
    * draining a queue, where all dequeued values are reported at the end.
    */
   readonly isContinued?: boolean
+  /** Whether this query was invoked after the replicas had time to settle. Only the model `convergent` reads it. */
+  readonly isFinal?: boolean
   /**
    * The invocation and completion times in milliseconds. Only timed objects, such as a {@link leased} lock, need them;
    * the other times may be in any unit, or merely logical.

@@ -24,7 +24,9 @@ export class KeyNames {
     const named = step._tag === "ReadRange" ? this.#ofRange(step, reject) : this.#withName(step, reject)
     if (this.#numericKey !== undefined && this.#textBound !== undefined) {
       reject(
-        `the key ${show(this.#numericKey)} is a number, but the bound ${show(this.#textBound)} of a range is a string; ` +
+        `the key ${show(this.#numericKey)} is a number, but the bound ${
+          show(this.#textBound)
+        } of a range is a string; ` +
           "use one type for both",
       )
     }

@@ -31,7 +31,7 @@ export type GrowOnlySetOperation = typeof GrowOnlySetOperation.Type
  */
 export const GrowOnlySetResult = Schema.TaggedUnion({
   AddOk: {},
-  /** All members, in any order. */
+  /** All members, each once, in any order. */
   ReadOk: { values: Schema.Array(Schema.Unknown) },
 })
 /**
@@ -61,8 +61,10 @@ const growOnlySetOver = <S>(
     step: (state, operation, answer) => {
       if (operation._tag === "Add") return [added(state, encode(operation.value))]
       if (answer?.result._tag !== "ReadOk") return [state]
-      const read = new Set(answer.result.values.map((value) => encode(value)))
-      return read.size === sizeOf(state) && Iterator.from(membersOf(state)).every((one) => read.has(one)) ? [state] : []
+      const { values } = answer.result
+      if (values.length !== sizeOf(state)) return []
+      const read = new Set(values.map((value) => encode(value)))
+      return Iterator.from(membersOf(state)).every((one) => read.has(one)) ? [state] : []
     },
   })
   return asCollection("grow-only-set", object)

@@ -13,6 +13,7 @@ import type { Placing, Versions } from "./versions.ts"
 interface Read {
   readonly entry: number
   readonly values: ReadonlySet<number>
+  readonly hasRepetition: boolean
 }
 
 /** The adds by value, and the reads by ascending size; `undefined` if a result is malformed. */
@@ -26,7 +27,8 @@ const classified = ({ entries }: Versions, own: ReadonlyArray<number>) => {
     if (answer !== undefined && answer !== ANY_RESULT && result._tag !== `${tag}Ok`) return undefined
     if (tag === "Add") adds.getOrInsertComputed(codes.of(value), () => []).push(entry)
     else if (Array.isArray(result.values)) {
-      reads.push({ entry, values: new Set(result.values.map((member: unknown) => codes.of(member))) })
+      const values = new Set<number>(result.values.map((member: unknown) => codes.of(member)))
+      reads.push({ entry, values, hasRepetition: values.size < result.values.length })
     } else if (answer !== undefined) return undefined
   }
   return { adds, reads: reads.toSorted((one, other) => one.values.size - other.values.size) }
@@ -43,6 +45,7 @@ export const placeInSet: Placing = (versions, own) => {
   let rank = 0
   let previous: Read | undefined
   for (const read of reads) {
+    if (read.hasRepetition) return { wrong: [read.entry] }
     if (previous?.values.isSubsetOf(read.values) === false) return { wrong: [previous.entry, read.entry] }
     if (read.values.size > (previous?.values.size ?? 0)) rank += 2
     for (const value of read.values.difference(previous?.values ?? new Set())) {

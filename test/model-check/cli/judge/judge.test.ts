@@ -297,6 +297,39 @@ describe("touchstone judge", () => {
     expect(stderr).not.toContain("    at ")
   })
 
+  it("passes a history without a completed read only with --allow-empty", async () => {
+    const steps = [{ _tag: "Append", key: "x", value: 1 }]
+    const appends = JSON.stringify({ process: "a", steps, invoked: 0, outcome: { _tag: "Ok", at: 1 } })
+    for (const [as, ...lines] of [["register", ...write, read(1)[0]], ["transactions", appends]]) {
+      const command = ["judge", file("unread.jsonl", ...lines), "--as", as]
+      expect(await touchstone(...command)).toMatchObject({
+        status: 2,
+        stderr: expect.stringContaining("no read completed"),
+      })
+      expect((await touchstone(...command, "--allow-empty")).status).toBe(0)
+    }
+  })
+
+  it.each([
+    ["--stale-time 1 --as register --consistency causal", "--consistency causal"],
+    ["--stale-time 1 --as queue", "--as queue"],
+    ["--stale-versions 2 --as mutex", "--as mutex"],
+    ["--read-nil unknown --as register", "--format json-lines"],
+    ["--failed-cas different --as register --format jepsen", "--as register"],
+  ])("rejects a flag that would have no effect: %s", async (line, subject) => {
+    const flags = line.split(" ")
+    const { status, stderr } = await touchstone("judge", file("any.jsonl", ...write), ...flags)
+    expect([status, stderr]).toEqual([2, expect.stringContaining(`${flags[0]} does not apply to ${subject}`)])
+  })
+
+  it("measures --stale-time in the times of the events, rather than in lines", async () => {
+    const times = [0, 10, 500, 510]
+    const lines = [...write, ...read(0)].map((line, at) => JSON.stringify({ ...JSON.parse(line), time: times[at] }))
+    const command = ["judge", file("stale.jsonl", ...lines), "--as", "register", "--set", "initial=0", "--stale-time"]
+    expect((await touchstone(...command, "100")).status).toBe(1)
+    expect((await touchstone(...command, "600")).status).toBe(0)
+  })
+
   it("exits with 2 if no operation completed, unless --allow-empty is set", async () => {
     const open = file("open.jsonl", write[0])
     const { status, stderr } = await touchstone("judge", open, "--as", "register")
@@ -308,7 +341,7 @@ describe("touchstone judge", () => {
     const both = await touchstone("judge", open, open, "--as", "register")
     expect([both.status, both.stdout]).toEqual([
       2,
-      expect.stringContaining("0 are linearizable as a register, 2 with no completed operation\n"),
+      expect.stringContaining("0 are linearizable as a register, 2 vacuous\n"),
     ])
     const json = await touchstone("judge", open, open, "--as", "register", "--json")
     expect(json.stdout.trim().split("\n").map((line) => JSON.parse(line) as unknown)).toMatchObject([

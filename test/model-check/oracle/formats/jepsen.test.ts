@@ -218,7 +218,9 @@ describe("a drained queue", () => {
     ["consistent", [1, 2, 3, 4], []],
     ["consistent", [1, 3], [2, 4]],
     ["consistent", [2, 4], [1, 3]],
-    ["consistent", null, [1, 2]],
+    ["consistent", null, [1, 2, 3, 4]],
+    ["inconsistent", null, [1, 2]],
+    ["inconsistent", [], []],
     ["inconsistent", [1, 3, 2], [4]],
     ["inconsistent", [1, 2, 5], [3]],
     ["inconsistent", [1, 3], [2, 3]],
@@ -301,6 +303,15 @@ describe("a drained queue", () => {
     expect(errorOf([event(1, "invoke", "drain"), event(1, "ok", "drain", 3)].join("\n"), "queue")).toContain(
       "the value of :drain must be a list, not 3",
     )
+  })
+})
+
+describe("a set's workload", () => {
+  const history = (f: string, found: string) => writeThenRead("1", found).replaceAll(":write", f)
+
+  it.each([":add", ":broadcast"])("adds with %s, and must return each member once", (f) => {
+    const verdicts = ["[1]", "#{1}", "[]", "[1 1]"].map((found) => verdict(history(f, found), "grow-only-set"))
+    expect(verdicts).toEqual(["consistent", "consistent", "inconsistent", "inconsistent"])
   })
 })
 

@@ -48,6 +48,24 @@ const request: ReadonlyArray<BruteForceOptions> = [
 
 const historyOf = (subject: Subject) => fc.oneof(randomHistory(subject), staleHistory(subject), wildHistory(subject))
 
+/** Convergence without a stated time to settle, by brute force; `undefined` if that time would matter. */
+const converges = (subject: Subject, history: ReadonlyArray<RecordedOperation<any, any>>): boolean | undefined => {
+  const { isQuery, part } = subject.object
+  const ordered = history.toSorted((one, other) => one.invoked - other.invoked)
+  const [queries, updates] = [true, false].map((is) => ordered.filter(({ operation }) => isQuery?.(operation) === is))
+  const late = queries.filter(({ invoked }) =>
+    updates.every((update) => update.outcome._tag !== "Unknown" || update.invoked < invoked)
+  )
+  const last = late.filter((one) =>
+    one ===
+    queries.findLast(({ operation, process }) => process === one.process && part?.(operation) === part?.(one.operation))
+  )
+  const [all, some] = [late, last].map((reads) =>
+    bruteForce(subject, [...updates, ...reads], { consistency: "convergent" })
+  )
+  return all === false && some !== false ? undefined : all
+}
+
 describe.each(subjects)("$name", (subject) => {
   // Convergence is vacuous for an object without queries.
   const decidable = request.filter(({ consistency }) =>
@@ -79,7 +97,9 @@ describe.each(subjects)("$name", (subject) => {
     let [yes, no] = [0, 0]
     await fc.assert(
       fc.property(historyOf(subject), (history) => {
-        const explained = bruteForce(subject, history, request)
+        const explained = consistency === "convergent"
+          ? converges(subject, history)
+          : bruteForce(subject, history, request)
         if (explained === true) yes++
         if (explained === false) no++
         const expected = explained === undefined ? "unknown" : explained ? "consistent" : "inconsistent"

@@ -113,7 +113,10 @@ export const subjects: ReadonlyArray<Subject> = [
     name: "growOnlySet",
     object: growOnlySet(),
     operations: [{ _tag: "Read" }, ...small.map((value) => ({ _tag: "Add", value }))],
-    results: [{ _tag: "AddOk" }, ...[[], [0], [1], [1, 0], [1, 2]].map((values) => ({ _tag: "ReadOk", values }))],
+    results: [
+      { _tag: "AddOk" },
+      ...[[], [0], [1], [1, 0], [1, 2], [1, 1]].map((values) => ({ _tag: "ReadOk", values })),
+    ],
   },
   ...[register(0), countingSemaphore(1)].map((one, index): Subject => ({
     name: `independentObjects of ${index === 0 ? "registers" : "semaphores"}`,

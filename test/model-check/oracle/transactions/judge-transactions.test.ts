@@ -11,7 +11,11 @@ import {
   type TransactionStep,
   type TransactionValue,
 } from "../../../../model-check/oracle/index.ts"
-import type { KeyedTransaction, KeyStep } from "../../../../model-check/oracle/transactions/recorded-transaction.ts"
+import {
+  type KeyedTransaction,
+  type KeyStep,
+  NO_DELETIONS,
+} from "../../../../model-check/oracle/transactions/recorded-transaction.ts"
 import { seededRandom } from "../../../src/balance/seeded-random.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
@@ -568,7 +572,7 @@ describe("a history", () => {
       concurrent([write("x", 1)], [write("x", 2)]).map((transaction) => ({ ...transaction, process: "p0" })),
     ],
     [
-      "operation 0: a written value must be a string or a number, at the key x",
+      `operation 0: a written value must be a string or a number (${NO_DELETIONS}), at the key x`,
       concurrent([write("x", null as unknown as string)]),
     ],
     [
@@ -584,8 +588,8 @@ describe("a history", () => {
       concurrent([{ _tag: "Read", key: "x" } as unknown as TransactionStep]),
     ],
     [
-      "operation 0: \"Delete\" is not a kind of transaction step, at the key x",
-      concurrent([{ _tag: "Delete", key: "x" } as unknown as TransactionStep]),
+      "operation 0: \"Swap\" is not a kind of transaction step, at the key x",
+      concurrent([{ _tag: "Swap", key: "x" } as unknown as TransactionStep]),
     ],
     [
       "operation 1: a key is recorded both as 1 and as \"1\"; use one type for it",
