@@ -6,13 +6,13 @@
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import { type RecordableName, recordableObjects } from "../histories/recordable-object.ts"
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
+import { isDrain, withoutDrains } from "./drains.ts"
 import type { OrderOptions } from "./event-times.ts"
 import { jepsenMaps } from "./jepsen-layouts.ts"
-import { dequeues, jepsenEvents, jepsenLogLine, type JepsenOperation, type JepsenSettings } from "./jepsen.ts"
+import { jepsenEvents, jepsenLogLine, type JepsenOperation, type JepsenSettings } from "./jepsen.ts"
 import { jsonLine } from "./json-lines.ts"
 import { RecordingReader } from "./recording-reader.ts"
 import { TextLines, TextValues, type WrittenValue } from "./text-values.ts"
-import { UnreadableHistory } from "./unreadable-history.ts"
 
 /**
  * The format of a history file:
@@ -61,6 +61,7 @@ export interface ReadingOptions extends JepsenSettings, OrderOptions {
  * @category Reading files
  */
 export class HistoryReader extends RecordingReader {
+  readonly #object: RecordableName
   /** The line of each operation, if drains were expanded into dequeues. */
   #lines: ReadonlyArray<number> | undefined
 
@@ -76,6 +77,7 @@ export class HistoryReader extends RecordingReader {
         return operation && event(operation)
       }, settings)
     }
+    this.#object = object
   }
 
   /** The line of each operation's invocation, in the order of {@link end}. */
@@ -87,21 +89,12 @@ export class HistoryReader extends RecordingReader {
    * Ends the input, and returns the operations.
    *
    * @param options - `allowEmpty`: accepts an input without operations.
-   * @throws {@link UnreadableHistory} if the history is empty or malformed.
+   * @throws UnreadableHistory if the history is empty or malformed.
    */
   override end(options: { readonly allowEmpty?: boolean } = {}): ReadonlyArray<RecordedOperation<any, any>> {
     const operations = super.end(options)
-    if (!operations.some(({ operation }) => operation._tag === "Drain")) return operations
-    const all = operations.flatMap((recorded, index) => {
-      const line = super.lines[index]
-      if (recorded.operation._tag !== "Drain") return [{ recorded, line }]
-      const taken = dequeues(recorded)
-      if (taken === undefined) {
-        const reason = "the outcome of this :drain is unknown, so the history of the queue cannot be checked"
-        throw new UnreadableHistory({ line, column: 1, reason })
-      }
-      return taken.map((recorded) => ({ recorded, line }))
-    })
+    if (!operations.some(isDrain)) return operations
+    const all = withoutDrains(this.#object, operations, super.lines)
     this.#lines = all.map(({ line }) => line)
     return all.map(({ recorded }) => recorded)
   }

@@ -4,6 +4,7 @@
  * @module
  */
 import { Data, Schema } from "effect"
+import { atLeastOnceQueue } from "../../../src/history/objects/at-least-once-queue.ts"
 import { atomicCommit } from "../../../src/history/objects/atomic-commit.ts"
 import { backendPool } from "../../../src/history/objects/backend-pool.ts"
 import { bank } from "../../../src/history/objects/bank.ts"
@@ -13,6 +14,7 @@ import { countingSemaphore } from "../../../src/history/objects/counting-semapho
 import { fencedLock } from "../../../src/history/objects/fenced-lock.ts"
 import { fencedResource } from "../../../src/history/objects/fenced-resource.ts"
 import { growOnlySet } from "../../../src/history/objects/grow-only-set.ts"
+import { idGenerator } from "../../../src/history/objects/id-generator.ts"
 import { keyValueStore } from "../../../src/history/objects/key-value-store.ts"
 import { leased } from "../../../src/history/objects/leased.ts"
 import { appendLog } from "../../../src/history/objects/log.ts"
@@ -115,6 +117,8 @@ export const recordableObjects = {
     ({ initial }) => sharedCounter(initial),
   ),
   queue: recordable(none, queue),
+  "at-least-once-queue": recordable(none, atLeastOnceQueue),
+  "id-generator": recordable(none, idGenerator),
   set: recordable(none, setOfValues),
   "grow-only-set": recordable(none, growOnlySet),
   log: recordable(none, appendLog),
@@ -157,3 +161,6 @@ export const recordableObjects = {
  * @category Reading files
  */
 export type RecordableName = keyof typeof recordableObjects
+
+/** The name of a specification in a sentence: `an atomic-commit`. */
+export const withArticle = (name: RecordableName): string => `${/^[aeiou]/.test(name) ? "an" : "a"} ${name}`

@@ -12,11 +12,13 @@ import { byVersionsInProgramOrder, byVersionsInTime, hasVersions } from "./by-ve
 import { checkCausalRegisters } from "./causal-registers.ts"
 import { isCounter } from "./counters.ts"
 import { anyObject, appliesTo, type FastPath, PROGRAM_ORDER, type View } from "./decider.ts"
+import { checkDeliveries, isAtLeastOnceQueue } from "./deliveries.ts"
 import { countOutOfBounds, isBank, wrongTotal } from "./impossible-results.ts"
 import { checkLockHistory } from "./lock-linearizability.ts"
 import { impossibleSession } from "./own-session.ts"
 import { inRecordedTimes, keepsProgramOrder, type Listing, listingsOf, withoutTies } from "./program-order.ts"
 import { checkQueueHistory, unmatchedDequeues } from "./queue-linearizability.ts"
+import { checkIds, isIdGenerator } from "./repeated-ids.ts"
 import { runWhile } from "./run-while.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
@@ -145,6 +147,22 @@ export const distinctQueue: FastPath = {
   },
 }
 
+/** An at-least-once queue in which no value is enqueued twice. */
+export const deliveries: FastPath = {
+  levels: ["linearizable"],
+  objects: isAtLeastOnceQueue,
+  can: "both",
+  check: (view) => byTimes(view, checkDeliveries, true),
+}
+
+/** A generator of IDs. */
+export const distinctIds: FastPath = {
+  levels: ["linearizable", "sequential"],
+  objects: isIdGenerator,
+  can: "both",
+  check: ({ threads }) => checkIds(concatenated(threads.threads)),
+}
+
 /** A lock whose owners each run their operations sequentially. */
 export const lockZones: FastPath = {
   levels: ["linearizable"],
@@ -185,6 +203,8 @@ export const REPEATABLE: ReadonlyArray<FastPath> = [
   versionsInTime,
   versionsInProgramOrder,
   distinctQueue,
+  deliveries,
+  distinctIds,
   lockZones,
   causalRegisters,
   realTimeOrder,

@@ -17,6 +17,8 @@ import {
   bankTotal,
   causalRegisters,
   counterBounds,
+  deliveries,
+  distinctIds,
   distinctQueue,
   lockZones,
   ownSession,
@@ -84,6 +86,8 @@ export const PLAN: { readonly [name: string]: Decider } = {
   versionsInTime: fast(versionsInTime),
   versionsInProgramOrder: fast(versionsInProgramOrder),
   distinctQueue: fast(distinctQueue),
+  deliveries: fast(deliveries),
+  distinctIds: fast(distinctIds),
   lockZones: fast(lockZones),
   // Searches that assume more than the model does, and conflicts among a part of the results.
   expiringTimeouts,

@@ -229,6 +229,17 @@ describe("a drained queue", () => {
     expect(judged(...put(1, 2, 3, 4), ...drained(one, other))).toBe(expected)
   })
 
+  it.each<[string, ReadonlyArray<number>, ReadonlyArray<number>]>([
+    ["consistent", [3, 1], [1, 2]],
+    ["consistent", [], [3, 2, 1]],
+    ["inconsistent", [3, 1], [1]],
+    ["inconsistent", [1, 2, 3], [4]],
+  ])("is %s with at-least-once delivery if two drains in turn return %j and %j", (expected, ...results) => {
+    const timeout = [event(3, "invoke", "dequeue"), event(3, "info", "dequeue")]
+    const drains = results.flatMap((values) => [event(1, "invoke", "drain"), event(1, "ok", "drain", values)])
+    expect(verdict([...put(1, 2, 3), ...timeout, ...drains].join("\n"), "at-least-once-queue")).toBe(expected)
+  })
+
   it("is rejected with independent keys, instead of being read as two values", () => {
     expect(errorOf(event(1, "invoke", "drain", ["k", null]), "queue", { independent: true }))
       .toContain(":drain is not supported with independent keys")
@@ -313,6 +324,14 @@ describe("a set's workload", () => {
     const verdicts = ["[1]", "#{1}", "[]", "[1 1]"].map((found) => verdict(history(f, found), "grow-only-set"))
     expect(verdicts).toEqual(["consistent", "consistent", "inconsistent", "inconsistent"])
   })
+})
+
+it.each([
+  ["consistent", ["1", "\"1\"", "[1 2]", "9007199254740992", "9007199254740993"]],
+  ["inconsistent", ["[1 2]", "2", "[1 2]"]],
+])("a workload of unique IDs is %s for %j", (expected, ids) => {
+  const lines = ids.map((id) => `{:process 0 :type :invoke :f :generate} {:process 0 :type :ok :f :generate :value ${id}}`)
+  expect(verdict(lines.join("\n"), "id-generator")).toBe(expected)
 })
 
 describe("Jepsen's log", () => {

@@ -17,6 +17,8 @@ import {
   fencedLock,
   fencedResource,
   growOnlySet,
+  idGenerator,
+  atLeastOnceQueue,
   independentObjects,
   keyValueStore,
   mutex,
@@ -117,6 +119,21 @@ export const subjects: ReadonlyArray<Subject> = [
       { _tag: "AddOk" },
       ...[[], [0], [1], [1, 0], [1, 2], [1, 1]].map((values) => ({ _tag: "ReadOk", values })),
     ],
+  },
+  {
+    name: "atLeastOnceQueue",
+    object: atLeastOnceQueue(),
+    operations: [{ _tag: "Dequeue" }, { _tag: "Drained" }, ...small.map((value) => ({ _tag: "Enqueue", value }))],
+    results: [
+      ...["EnqueueOk", "Empty", "DrainedOk"].map((_tag) => ({ _tag })),
+      ...small.map((value) => ({ _tag: "DequeueOk", value })),
+    ],
+  },
+  {
+    name: "idGenerator",
+    object: idGenerator(),
+    operations: [{ _tag: "Generate" }],
+    results: Array.from({ length: 12 }, (_, id) => ({ _tag: "GenerateOk", id })),
   },
   ...[register(0), countingSemaphore(1)].map((one, index): Subject => ({
     name: `independentObjects of ${index === 0 ? "registers" : "semaphores"}`,

@@ -1,0 +1,66 @@
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import {
+  assertConsistent,
+  atLeastOnceQueue,
+  explain,
+  judge,
+  type RecordedOperation,
+} from "../../../../../model-check/oracle/index.ts"
+import { reaching } from "../../../../support/reaching.ts"
+
+type Recorded = RecordedOperation<any, any>
+
+/** An operation of a process of its own. Without a result, it times out. */
+const call = (process: number, operation: object, invoked: number, at: number, result?: object): Recorded => ({
+  process: `p${process}`,
+  operation,
+  invoked,
+  outcome: result === undefined ? { _tag: "Unknown" } : { _tag: "Ok", result, at },
+})
+
+const enqueue = (value: number) => [{ _tag: "Enqueue", value }, { _tag: "EnqueueOk" }] as const
+const dequeue = (value: number) => [{ _tag: "Dequeue" }, { _tag: "DequeueOk", value }] as const
+const drained = [{ _tag: "Drained" }, { _tag: "DrainedOk" }] as const
+
+it("agrees with the general search, with timeouts and equal times", async () => {
+  const step = fc.record({ kind: fc.nat(5), choice: fc.nat(9), shift: fc.nat(3), lasts: fc.nat(3), fate: fc.nat(4) })
+  const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
+  await fc.assert(
+    fc.property(fc.noBias(fc.array(step, { minLength: 3, maxLength: 9 })), (steps) => {
+      let values = 0
+      const history = steps.map(({ choice, fate, kind, lasts, shift }, index) => {
+        const [operation, result] = kind < 2 || values === 0
+          ? enqueue(values++)
+          : kind < 4
+          ? dequeue(choice % values + Number(choice === 9))
+          : drained
+        return call(index, operation, index + shift, index + shift + lasts, fate > 0 ? result : undefined)
+      })
+      const { verdict } = judge(atLeastOnceQueue(), history)
+      // The fast path does not apply to a copy.
+      expect(verdict).toBe(judge({ ...atLeastOnceQueue() }, history).verdict)
+      seen[verdict]++
+    }),
+    reaching(1_000, { consistent: 100, inconsistent: 100 }, () => seen),
+  )
+})
+
+/** 3,000 messages, which are delivered in reverse order, and twice. Twenty calls overlap. */
+const backlog = (lost?: number): ReadonlyArray<Recorded> => {
+  const values = Array.from({ length: 3_000 }, (_, value) => value)
+  const delivered = values.filter((value) => value !== lost).toReversed()
+  return [...values.map(enqueue), ...[...delivered, ...delivered].map(dequeue), drained]
+    .map(([operation, result], index) => call(index % 30, operation, index, index + 20, result))
+}
+
+it("decides a long history without a search, and names the lost message", () => {
+  const limits = { bytes: 2 ** 20 }
+  expect(judge(atLeastOnceQueue(), backlog(), limits).verdict).toBe("consistent")
+  expect(explain(judge(atLeastOnceQueue(), backlog(77), limits), () => "").split("\n").slice(2))
+    .toEqual(["  p17  Enqueue 77 → ok", "  p28  Drained → ok"])
+})
+
+it("does not assert that a queue which was never drained has lost nothing", () => {
+  expect(() => assertConsistent(atLeastOnceQueue(), backlog(77).slice(0, -1))).toThrow("never drained")
+})
