@@ -84,7 +84,7 @@ describe("touchstone judge", () => {
     }],
   ])("accepts numeric process IDs with --as %s", async (as, ...lines) => {
     const numbered = file("numbered.jsonl", ...lines.map((line) => JSON.stringify(line)))
-    const { status, stdout } = await touchstone("judge", numbered, "--as", as)
+    const { status, stdout } = await touchstone("judge", numbered, "--as", as, "--allow-empty")
     expect([status, stdout]).toEqual([
       0,
       expect.stringContaining(`\n1 ${as === "transactions" ? "transaction" : "operation"} by 1 process,`),
@@ -287,7 +287,7 @@ describe("touchstone judge", () => {
       "--set for --as register: unknown setting inital; expected one of: initial",
     ],
     [write, ["--as", "semaphore"], "--set for --as semaphore: Missing key at [\"permits\"]"],
-    [write, ["--as", "register", "--html", "/nowhere/at-all.html"], "its folder /nowhere does not exist"],
+    [[...write, ...read(1)], ["--as", "register", "--html", "/nowhere/at-all.html"], "its folder /nowhere does not exist"],
   ])("exits with 2 and explains invalid input: %#", async (lines, args, message) => {
     const bad = join(mkdtempSync(join(tmpdir(), "touchstone-")), "bad.jsonl")
     writeFileSync(bad, lines.map((line) => `${line}\n`).join(""))
