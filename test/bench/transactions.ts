@@ -4,11 +4,12 @@
  *
  * @module
  */
-import { type IsolationLevel, judgeTransactions, type RecordedTransaction } from "../../model-check/oracle/index.ts"
+import { type IsolationLevel, judgeTransactions } from "../../model-check/oracle/index.ts"
+import type { KeyedTransaction } from "../../model-check/oracle/transactions/recorded-transaction.ts"
 import { record } from "../model-check/oracle/transactions/database.ts"
 import { seededRandom } from "../src/balance/seeded-random.ts"
 
-type History = ReadonlyArray<RecordedTransaction>
+type History = ReadonlyArray<KeyedTransaction>
 
 const count = Number(process.argv[2] ?? 100_000)
 if (!Number.isInteger(count) || count < 10_000) throw new Error("the number of transactions must be at least 10000")

@@ -60,7 +60,10 @@ const afterDelivery = (state: AtLeastOnceQueueState, value: string): ReadonlyArr
   const { delivered, undelivered } = state
   const [at, isKnown] = [undelivered.indexOf(value), delivered.includes(value)]
   if (at < 0) return isKnown ? [state] : []
-  return [{ undelivered: undelivered.toSpliced(at, 1), delivered: isKnown ? delivered : [...delivered, value].toSorted() }]
+  return [{
+    undelivered: undelivered.toSpliced(at, 1),
+    delivered: isKnown ? delivered : [...delivered, value].toSorted(),
+  }]
 }
 
 /**
@@ -88,16 +91,19 @@ export const atLeastOnceQueue = (): NondeterministicObject<
   AtLeastOnceQueueOperation,
   AtLeastOnceQueueResult
 > =>
-  withOperationSchemas({ operations: AtLeastOnceQueueOperation.cases, results: AtLeastOnceQueueResult.cases }, {
-    initial: { undelivered: [], delivered: [] },
-    step: (state, operation, answer) => {
-      if (operation._tag === "Dequeue") {
-        if (answer === undefined) return [state, ...state.undelivered.flatMap((value) => afterDelivery(state, value))]
-        if (answer.result?._tag === "DequeueOk") return afterDelivery(state, encode(answer.result.value))
-        return answer.result?._tag === "Empty" ? [state] : []
-      }
-      if (answer !== undefined && answer.result?._tag !== `${operation._tag}Ok`) return []
-      if (operation._tag === "Drained") return answer === undefined || state.undelivered.length === 0 ? [state] : []
-      return [{ ...state, undelivered: [...state.undelivered, encode(operation.value)].toSorted() }]
+  withOperationSchemas(
+    { operations: AtLeastOnceQueueOperation.cases, results: AtLeastOnceQueueResult.cases },
+    {
+      initial: { undelivered: [], delivered: [] },
+      step: (state, operation, answer) => {
+        if (operation._tag === "Dequeue") {
+          if (answer === undefined) return [state, ...state.undelivered.flatMap((value) => afterDelivery(state, value))]
+          if (answer.result?._tag === "DequeueOk") return afterDelivery(state, encode(answer.result.value))
+          return answer.result?._tag === "Empty" ? [state] : []
+        }
+        if (answer !== undefined && answer.result?._tag !== `${operation._tag}Ok`) return []
+        if (operation._tag === "Drained") return answer === undefined || state.undelivered.length === 0 ? [state] : []
+        return [{ ...state, undelivered: [...state.undelivered, encode(operation.value)].toSorted() }]
+      },
     },
-  })
+  )

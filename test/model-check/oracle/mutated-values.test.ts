@@ -487,7 +487,7 @@ it("explains that an instance may have changed invisibly", () => {
 it("warns of such an instance if an assertion passes", async () => {
   const [history, warnings] = [new HistoryRecorder<any, any>(), capturedWarnings()]
   await history.run("a", new Write(), () => ({ _tag: "WriteOk" }))
-  assertConsistent(register(0), history)
+  assertConsistent(register(0), history, { allowEmpty: true })
   expect(warnings).toEqual([expect.stringContaining("This assumes that an instance of Write has not changed")])
 })
 

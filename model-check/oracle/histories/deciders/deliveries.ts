@@ -33,7 +33,8 @@ const eventsOf = (entries: ReadonlyArray<Entry>) => {
   const enqueues = new Map<string, number>()
   for (const [entry, { answer, operation }] of entries.entries()) {
     const [{ _tag: tag, value }, { _tag: resultTag }] = [Object(operation), Object(answer?.result)]
-    const isWellFormed = answer === undefined || resultTag === `${tag}Ok` || (tag === "Dequeue" && resultTag === "Empty")
+    const isWellFormed = answer === undefined || resultTag === `${tag}Ok` ||
+      (tag === "Dequeue" && resultTag === "Empty")
     if (!isWellFormed || (tag === "Enqueue" && enqueues.getOrInsert(encode(value), entry) !== entry)) return undefined
   }
   const events: Array<Event> = []

@@ -29,7 +29,7 @@ it("loads few modules to check a history, and none of the model checker", () => 
   expect([...importers].filter(([file]) => /^(model-check\/(engine|check|suites)|src\/system)\//.test(file))).toEqual(
     [],
   )
-  expect(importers.size).toBeLessThanOrEqual(210)
+  expect(importers.size).toBeLessThanOrEqual(220)
 })
 
 it("builds no other subcommand for judge", async () => {

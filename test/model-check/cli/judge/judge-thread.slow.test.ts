@@ -59,7 +59,7 @@ it.runIf(process.platform !== "win32")("reads an inherited file descriptor if --
 
 it("reads standard input, and expands a pattern that the shell has not", () => {
   const folder = scratchFolder({ "a.log": WRITE, "b.log": WRITE, "[a].txt": WRITE, "a.txt": WRONG_READ })
-  const { status, stdout } = judged(["*.log", "[a].txt", "-", ...REGISTER], WRITE + WRONG_READ, folder)
+  const { status, stdout } = judged(["*.log", "[a].txt", "-", "--allow-empty", ...REGISTER], WRITE + WRONG_READ, folder)
   expect(stdout).toContain("4 histories: 3 are linearizable as a register, 1 not")
   expect(status).toBe(1)
 })

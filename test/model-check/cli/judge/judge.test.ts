@@ -287,7 +287,11 @@ describe("touchstone judge", () => {
       "--set for --as register: unknown setting inital; expected one of: initial",
     ],
     [write, ["--as", "semaphore"], "--set for --as semaphore: Missing key at [\"permits\"]"],
-    [[...write, ...read(1)], ["--as", "register", "--html", "/nowhere/at-all.html"], "its folder /nowhere does not exist"],
+    [
+      [...write, ...read(1)],
+      ["--as", "register", "--html", "/nowhere/at-all.html"],
+      "its folder /nowhere does not exist",
+    ],
   ])("exits with 2 and explains invalid input: %#", async (lines, args, message) => {
     const bad = join(mkdtempSync(join(tmpdir(), "touchstone-")), "bad.jsonl")
     writeFileSync(bad, lines.map((line) => `${line}\n`).join(""))

@@ -317,6 +317,11 @@ describe("a drained queue", () => {
   })
 })
 
+it("takes a written value from the completion if the invocation has none", () => {
+  const history = (found: string) => writeThenRead("3", found).replace(":value 3", ":value nil")
+  expect([verdict(history("3")), verdict(history("nil"))]).toEqual(["consistent", "inconsistent"])
+})
+
 describe("a set's workload", () => {
   const history = (f: string, found: string) => writeThenRead("1", found).replaceAll(":write", f)
 
@@ -330,7 +335,9 @@ it.each([
   ["consistent", ["1", "\"1\"", "[1 2]", "9007199254740992", "9007199254740993"]],
   ["inconsistent", ["[1 2]", "2", "[1 2]"]],
 ])("a workload of unique IDs is %s for %j", (expected, ids) => {
-  const lines = ids.map((id) => `{:process 0 :type :invoke :f :generate} {:process 0 :type :ok :f :generate :value ${id}}`)
+  const lines = ids.map((id) =>
+    `{:process 0 :type :invoke :f :generate} {:process 0 :type :ok :f :generate :value ${id}}`
+  )
   expect(verdict(lines.join("\n"), "id-generator")).toBe(expected)
 })
 

@@ -77,7 +77,7 @@ it("rejects a time of staleness for a model that ignores real time", () => {
 
 it("does not assert that updates alone are consistent", () => {
   expect(() => assertConsistent(sharedCounter(), [add, read("b", 2, "fails")])).toThrow("no read completed")
-  expect(assertConsistent(sharedCounter(), [add], { allowEmpty: true }).vacuous).toBe("unread")
+  expect(assertConsistent(sharedCounter(), [add], { allowEmpty: true })).toMatchObject({ vacuous: "unread" })
 })
 
 it("suggests transactions at a limit only for a user's own object", () => {

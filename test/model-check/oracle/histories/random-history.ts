@@ -6,6 +6,7 @@
 import * as fc from "fast-check"
 import {
   appendLog,
+  atLeastOnceQueue,
   atomicCommit,
   backendPool,
   balanced,
@@ -18,7 +19,6 @@ import {
   fencedResource,
   growOnlySet,
   idGenerator,
-  atLeastOnceQueue,
   independentObjects,
   keyValueStore,
   mutex,

@@ -35,8 +35,8 @@ const writtenBy = ({ steps }: RecordedTransaction): ReadonlySet<string> =>
 /** The keys that a history names. */
 const keysIn = (history: History): ReadonlyArray<string> => [
   ...new Set(
-    history.flatMap(({ steps }) => steps.flatMap((step) => step._tag === "ReadRange" ? step.entries : step))
-      .map(({ key }) => key),
+    history.flatMap(({ steps }) => steps)
+      .flatMap((step) => step._tag === "ReadRange" ? step.entries.map(({ key }) => key) : step.key),
   ),
 ]
 
