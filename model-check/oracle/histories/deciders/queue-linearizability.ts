@@ -296,6 +296,44 @@ const segmentsOf = (
 }
 
 /**
+ * Inserts each empty dequeue at the first place of a valid order where the queue is empty, and which its times allow.
+ *
+ * @returns `undefined` if one has no such place.
+ */
+const withEmptyDequeues = (
+  sorted: ReadonlyArray<Item>,
+  empty: ReadonlyArray<number>,
+  entries: ReadonlyArray<Entry>,
+  follows: (entry: number) => boolean,
+): ReadonlyArray<number> | undefined => {
+  const others = operationsOn(sorted)
+  const puts = new Set(sorted.map(({ put }) => put))
+  /** By place: the earliest response from there on. */
+  const deadlines = new Float64Array(others.length + 1).fill(Infinity)
+  for (let at = others.length - 1; at >= 0; at--) {
+    deadlines[at] = Math.min(deadlines[at + 1], entries[others[at]].returned)
+  }
+  const waiting = new Set(empty.toSorted((one, other) => entries[one].invoked - entries[other].invoked))
+  const order = new Set<number>()
+  let [size, latest] = [0, -Infinity]
+  for (const [at, deadline] of deadlines.entries()) {
+    for (const dequeue of size === 0 ? waiting : []) {
+      const { invoked, returned } = entries[dequeue]
+      if (invoked > deadline) break
+      if (returned < latest) return undefined
+      if (follows(dequeue) && !order.has(dequeue - 1)) continue
+      order.add(dequeue)
+      waiting.delete(dequeue)
+    }
+    if (at === others.length) break
+    order.add(others[at])
+    size += puts.has(others[at]) ? 1 : -1
+    latest = Math.max(latest, entries[others[at]].invoked)
+  }
+  return waiting.size === 0 ? [...order] : undefined
+}
+
+/**
  * Checks the history of a queue without a search. It applies if no value was enqueued twice.
  *
  * @param entries - a history in which {@link unmatchedDequeues} finds nothing.
@@ -323,13 +361,21 @@ export const checkQueueHistory = (
   }
   // A drain may span an empty dequeue, so its items may belong to other segments. A failure is then inconclusive.
   const isSplitAmbiguous = emptyDequeues.length > 0 && items.some(({ after }) => after !== undefined)
+  const unordered = (some: ReadonlyArray<Item>): ZoneVerdict => {
+    const pair = firstOvertaking(some)
+    return { ...wrong(some), ...pair && { leads: entriesOf(pair) } }
+  }
+  if (isSplitAmbiguous) {
+    // Drains usually end a history, where their empty dequeues fit into any order of the items.
+    const sorted = queueOrder(items)
+    if (sorted === undefined) return unordered(items)
+    const whole = withEmptyDequeues(sorted, empty, entries, follows)
+    if (whole !== undefined) return { order: whole }
+  }
   const order: Array<number> = []
   for (const [index, segment] of segmentsOf(items, emptyDequeues).entries()) {
     const ordered = queueOrder(segment)
-    if (ordered === undefined) {
-      const pair = firstOvertaking(segment)
-      return isSplitAmbiguous ? undefined : { ...wrong(segment), ...pair && { leads: entriesOf(pair) } }
-    }
+    if (ordered === undefined) return isSplitAmbiguous ? undefined : unordered(segment)
     for (const entry of operationsOn(ordered)) order.push(entry)
     const dequeue = emptyDequeues[index]
     if (dequeue !== undefined) order.push(dequeue.entry)

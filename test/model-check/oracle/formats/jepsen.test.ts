@@ -240,6 +240,16 @@ describe("a drained queue", () => {
     expect(verdict([...put(1, 2, 3), ...timeout, ...drains].join("\n"), "at-least-once-queue")).toBe(expected)
   })
 
+  it("needs no search if concurrent drains return values whose enqueues have timed out", () => {
+    const values = Array.from({ length: 60 }, (_, value) => value)
+    const sent = values.flatMap((value) => [
+      event(10 + value, "invoke", "enqueue", value),
+      event(10 + value, value % 3 === 0 ? "info" : "ok", "enqueue", value),
+    ])
+    const lines = [...sent, ...drained(values.filter((value) => value % 2 === 0), values.filter((value) => value % 2))]
+    expect(judge(queue(), read(lines.join("\n"), "queue"), { bytes: 1 }).verdict).toBe("consistent")
+  })
+
   it("is rejected with independent keys, instead of being read as two values", () => {
     expect(errorOf(event(1, "invoke", "drain", ["k", null]), "queue", { independent: true }))
       .toContain(":drain is not supported with independent keys")
@@ -271,10 +281,11 @@ describe("a drained queue", () => {
       drains: fc.tuple(times, times),
       out: fc.shuffledSubarray(values, { minLength: 3 }),
       cut: fc.nat(5),
+      finished: fc.nat(2),
       look: fc.option(times),
     })
     await fc.assert(
-      fc.property(plan, ({ cut, drains, look, out, puts }) => {
+      fc.property(plan, ({ cut, drains, finished, look, out, puts }) => {
         const done = (
           process: string,
           operation: QueueOperation,
@@ -282,12 +293,12 @@ describe("a drained queue", () => {
           result: QueueResult,
         ) => ({ process, operation, invoked, outcome: { _tag: "Ok", result, at } }) as const
         const taken = [out.slice(0, cut), out.slice(cut)].flatMap((own, drain) =>
-          own.map((value, index) => ({
+          [
+            ...own.map((value): QueueResult => ({ _tag: "DequeueOk", value })),
+            ...drain < finished ? [{ _tag: "Empty" } as const] : [],
+          ].map((result, index) => ({
             isContinued: index > 0,
-            ...done(`d${drain}`, { _tag: "Dequeue" }, drains[drain] as ReadonlyArray<number>, {
-              _tag: "DequeueOk",
-              value,
-            }),
+            ...done(`d${drain}`, { _tag: "Dequeue" }, drains[drain] as ReadonlyArray<number>, result),
           }))
         )
         const history = [
