@@ -4,18 +4,23 @@
  * 1. It has the rows, and the names of all `objects`.
  * 2. It adds `definitions`, which show whether a table or a type has changed.
  * 3. It replaces both tables with `parts` and `widths`, from which the schema can be restored, and adds `format`.
+ * 4. A part has its `creation` in place of `is_restorable`, and publications and statistics have statements.
  *
  * @module
  */
-import { OBJECTS } from "./schema-parts.ts"
+import { OBJECTS } from "./schema/parts.ts"
 import { COPY, MIGRATED, REPLACED } from "./snapshot-names.ts"
 import { SAVE_SCHEMA } from "./snapshot-schema.ts"
 import { restoredInSql } from "./stored-sql.ts"
 
-const FORMAT = 3
+const FORMAT = 4
 
 /** Gives a copy the number of its format. */
 export const SAVE_FORMAT = `create table ${COPY}.format as select ${FORMAT} as number;`
+
+/** If a publication has all tables, the server updates only those with a replica identity. */
+export const ALLOW_UPDATES = ["parts", "widths", "catalog"]
+  .map((table) => `alter table ${COPY}.${table} replica identity full;`).join(" ")
 
 /** The names that formats 1 and 2 leave out. They include a user's `pg_template`. */
 const OMITTED = `'\\m(pg_(toast|temp)\\w*|${COPY}|${REPLACED}\\d+)\\M'`
@@ -79,12 +84,20 @@ const ADD_PARTS = `
     ${SAVE_SCHEMA} ${SAVE_FORMAT}
   end;`
 
+/** Migrates a copy of format 3. */
+const ADD_CREATIONS = `
+  alter table ${COPY}.parts alter is_restorable type text using case when is_restorable then statement end;
+  alter table ${COPY}.parts rename is_restorable to creation;
+  drop table ${COPY}.format; ${SAVE_FORMAT}`
+
 /** Brings a copy to the present format. */
 export const MIGRATE = `
   if exists (${IS_EARLIER}) then
     if to_regclass('${COPY}.definitions') is null then ${ADD_DEFINITIONS} end if;
     ${ADD_PARTS}
   end if;
+  if (select number from ${COPY}.format) = 3 then ${ADD_CREATIONS} end if;
   if (select number from ${COPY}.format) > ${FORMAT} then
     raise 'a later release of Touchstone has made the copy, and only that can restore it';
-  end if;`
+  end if;
+  ${ALLOW_UPDATES}`
