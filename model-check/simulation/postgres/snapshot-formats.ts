@@ -4,7 +4,8 @@
  * 1. It has the rows, and the names of all `objects`.
  * 2. It adds `definitions`, which show whether a table or a type has changed.
  * 3. It replaces both tables with `parts` and `widths`, from which the schema can be restored, and adds `format`.
- * 4. A part has its `creation` in place of `is_restorable`, and publications and statistics have statements.
+ * 4. A part has its `creation` in place of `is_restorable`, and publications and statistics have statements. A guardian
+ *    may add `abandoned` (see `leftovers.ts`).
  *
  * @module
  */
