@@ -4,13 +4,26 @@
  * @module
  */
 import { readFileSync } from "node:fs"
-import { expect, it } from "vitest"
+import { Client } from "pg"
+import { beforeAll, expect, it } from "vitest"
 import { agrees, patched } from "../../../docs/transcript.ts"
 import { all } from "../../../support/replay.ts"
 import { outputOf } from "../guide-examples.ts"
 import { useServers } from "./servers.ts"
 
 const { real } = useServers()
+
+const urlOf = (database: string): string => real.postgresUrl.replace(/\w+$/, database)
+
+beforeAll(async () => {
+  for (const database of ["shop", "depot"]) {
+    await real.sql.query(`create database ${database}`)
+    const client = new Client(urlOf(database))
+    await client.connect()
+    await client.query(`comment on database ${database} is 'disposable'; create table stock (item int);
+      create table decisions (id int primary key, outcome text)`).finally(() => client.end())
+  }
+})
 
 const guide = readFileSync(new URL("../../../../docs/simulating-databases.md", import.meta.url), "utf8")
 
@@ -22,14 +35,20 @@ const example = (file: string) => {
   return { code, shown: shown.trimEnd(), repaired: patched(code, repair.trimEnd()) }
 }
 
-const run = (code: string) => outputOf(code, { TEST_REDIS_URL: real.redisUrl, TEST_DATABASE_URL: real.postgresUrl })
+const run = (code: string) =>
+  outputOf(code, {
+    TEST_REDIS_URL: real.redisUrl,
+    TEST_DATABASE_URL: real.postgresUrl,
+    SHOP_URL: urlOf("shop"),
+    DEPOT_URL: urlOf("depot"),
+  })
 
 /** A kit's pass uses up its budget, so only the nightly run gives it the default one. */
 const brief = (code: string): string =>
   all ? code : code.replace(/store, client \}(?:, \{(.*)\})?\)/, "store, client }, { effort: 0.2,$1})")
 
 it.each([
-  ["limiter.mjs", /^holds/],
+  ["restock.mjs", /^holds/],
   ["failover.mjs", /^checkLock passed/],
   ["clocks.mjs", /^checkLock passed/],
 ])("%s fails as the guide shows, until it is repaired", async (file, pass) => {

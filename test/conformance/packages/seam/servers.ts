@@ -18,7 +18,8 @@ export const useServers = (schema = "") => {
   const used = new AsyncDisposableStack()
   const real = {} as { postgresUrl: string; redisUrl: string; sql: Client; keys: Redis }
   beforeAll(async () => {
-    real.postgresUrl = `postgres://postgres@127.0.0.1:${used.use(await postgresServer()).port}/postgres`
+    const { port } = used.use(await postgresServer({ settings: { max_prepared_transactions: 10 } }))
+    real.postgresUrl = `postgres://postgres@127.0.0.1:${port}/postgres`
     real.redisUrl = `redis://127.0.0.1:${used.use(await redisServer()).port}`
     real.sql = used.adopt(new Client(real.postgresUrl), (client) => client.end())
     real.keys = used.adopt(new Redis(real.redisUrl), (client) => client.disconnect())
