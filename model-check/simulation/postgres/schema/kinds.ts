@@ -80,14 +80,20 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   },
   partition: {
     from: `${RELATIONS} as it join pg_inherits on inhrelid = it.oid, pg_get_expr(relpartbound, it.oid) as bound,
-        lateral (select ${layoutOf("it.oid")}) as columns(layout)
+        lateral (select ${layoutOf("it.oid")}) as columns(layout), lateral (
+          select string_agg(format(', constraint %I %s', conname, pg_get_constraintdef(oid)), '' order by oid),
+            bool_or(conname not in (select conname from pg_constraint where conrelid = inhparent))
+          from pg_constraint where conrelid = it.oid and contype in ('c', 'n') and coninhcount > 0 and convalidated
+        ) as inherited(constraints, has_own_names)
       where relkind in ('r', 'p', 'f') and relispartition`,
     rank: RANK.table,
     definition: createTable("it", "'partition of', inhparent::regclass, bound"),
-    // A table that was attached may have its columns in another order.
-    create: (definition) => `case when relkind = 'f' then null when layout = ${layoutOf("inhparent")} then ${definition}
-      else format('%s; alter table %s attach partition %s %s', ${createTable("it", "'(' || layout || ')'")},
-        inhparent::regclass, relation, bound) end`,
+    // A table that was attached may order its columns differently. It may also have its own name for a `not null`, which
+    // cannot be renamed once it is inherited.
+    create: (definition) => `case when relkind = 'f' then null
+        when layout = ${layoutOf("inhparent")} and has_own_names is not true then ${definition}
+        else format('%s; alter table %s attach partition %s %s',
+          ${createTable("it", "concat('(', layout, constraints, ')')")}, inhparent::regclass, relation, bound) end`,
   },
   view: {
     from: `${RELATIONS} as it where relkind = 'v'`,
