@@ -60,7 +60,7 @@ export const rejectPreparedLocks = async (pool: RealPool): Promise<void> => {
 }
 
 /** What a search has left in a database. */
-export interface Leftovers {
+interface Leftovers {
   rollBackTransactions(): Promise<void>
   dropSlots(): Promise<void>
   /**
