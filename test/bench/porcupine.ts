@@ -18,7 +18,7 @@ import { compareAndSetRegister, type HistoryEvent, keyValueStore } from "../../m
 import { count } from "../../model-check/report/text/count.ts"
 import { columns } from "../../model-check/report/text/table.ts"
 import { checkouts, commandOf } from "./builds.ts"
-import { concurrentEvents, getOrPut, withFewValues, withNewValues, writeEvents } from "./generated-histories.ts"
+import { below, concurrentEvents, getOrPut, withFewValues, withNewValues, writeEvents } from "./generated-histories.ts"
 
 /** Porcupine's memory grows with the square of a register's operations, so these histories are short. */
 const REGISTER_OPERATIONS = 10_000
@@ -61,6 +61,8 @@ interface Job {
   readonly status: number
   /** The history that takes the place of the file. */
   readonly events?: Iterable<HistoryEvent>
+  /** The limit of CPU time. It is low by default, because a search that does not end fills the memory quickly. */
+  readonly seconds?: number
 }
 
 const REGISTER: Job = { pattern: "jepsen/etcd_002.log", tests: "^TestEtcdJepsen002$", flags: AS_REGISTER, status: 0 }
@@ -71,10 +73,15 @@ const ofRegister = (operations: number, processes: number, operationOf: typeof w
   events: concurrentEvents(compareAndSetRegister(null), operations, processes, operationOf, undefined, timeouts),
 })
 
-const ofStore = (operations: number, processes: number): Job => ({
+const ofStore = (operations: number, processes: number, operationOf: (index: number) => unknown = getOrPut): Job => ({
   ...STORE,
-  events: concurrentEvents(keyValueStore({}, ""), operations, processes, getOrPut),
+  events: concurrentEvents(keyValueStore({}, ""), operations, processes, operationOf),
 })
+
+const withAppends = (index: number): unknown =>
+  below(2) === 0
+    ? { _tag: "Get", key: "k" }
+    : { _tag: below(10) === 0 ? "Put" : "Append", key: "k", value: `${index};` }
 
 const SWAPS = `${count(REGISTER_OPERATIONS)} compare-and-set`
 
@@ -86,7 +93,9 @@ const rowsOf = (operations: number): ReadonlyArray<readonly [title: string, job:
   [`${SWAPS}, 5 processes, 5 values`, ofRegister(REGISTER_OPERATIONS, 5, withFewValues)],
   [`${SWAPS}, 20 processes, distinct values`, ofRegister(REGISTER_OPERATIONS, 20, withNewValues)],
   [`${SWAPS}, 10 processes, distinct values, 2 % timeouts`, ofRegister(REGISTER_OPERATIONS, 10, withNewValues, 0.02)],
-  [`${count(operations)} on 100 keys, 100 processes`, ofStore(operations, 100)],
+  [`${SWAPS}, 10 processes, 5 values, 2 % timeouts`, ofRegister(REGISTER_OPERATIONS, 10, withFewValues, 0.02)],
+  [`${count(REGISTER_OPERATIONS)} appends and puts, 20 processes`, ofStore(REGISTER_OPERATIONS, 20, withAppends)],
+  [`${count(operations)} on 100 keys, 100 processes`, { ...ofStore(operations, 100), seconds: 120 }],
 ]
 
 /** The cost of one process. */
@@ -109,7 +118,7 @@ const measured = (cwd: string, limit: number, expected: number, command: Readonl
 
 /** Prepares a job's files in a new folder, and returns the functions that run it once: ours, and then Porcupine's. */
 const prepared = (
-  { events, flags, pattern, status, tests }: Job,
+  { events, flags, pattern, seconds: limit = 20, status, tests }: Job,
   folder: string,
   porcupine: { readonly executable: string; readonly data: string },
 ): ReadonlyArray<() => Run> => {
@@ -118,8 +127,6 @@ const prepared = (
   if (events !== undefined) writeEvents(join(data, pattern), events, jepsenLines())
   // One of its files is empty, which Touchstone rejects as vacuous.
   const files = globSync(pattern, { cwd: data }).filter((file) => statSync(join(data, file)).size > 0)
-  // A search that does not end fills the memory quickly.
-  const limit = flags === AS_REGISTER ? 20 : 120
   const command = commandOf(checkouts(undefined)[0])
   return [
     () => measured(data, limit, status, [process.execPath, command, "judge", ...files, ...flags]),
