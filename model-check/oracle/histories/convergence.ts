@@ -4,16 +4,41 @@
  *
  * @module
  */
+import { collectionOf } from "../../../src/history/collections.ts"
+import { ValueCodes } from "../../../src/history/registers.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
 import type { JudgedObject } from "./consistency.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import {
+  answerOf,
   completedAt,
   inInvocationOrder,
   isCompleted,
   type Operations,
   type RecordedOperation,
 } from "./recorded-operation.ts"
+
+/**
+ * A read of a grow-only set that no delay explains, because it repeats a member or has one that nobody added. It follows
+ * the earlier additions of its members.
+ */
+const impossibleRead = (object: JudgedObject, happened: Operations): Operations | undefined => {
+  if (collectionOf(object) !== "grow-only-set") return undefined
+  const codes = new ValueCodes()
+  for (const part of Map.groupBy(happened, ({ operation }) => object.part?.(operation)).values()) {
+    const adds = part.filter(({ operation }) => operation._tag === "Add")
+    const added = new Set(adds.map(({ operation }) => codes.of(operation.value)))
+    for (const read of part) {
+      const values: unknown = answerOf(read)?.result?.values
+      if (!Array.isArray(values)) continue
+      const members = new Set(values.map((value) => codes.of(value)))
+      if (members.size === values.length && members.isSubsetOf(added)) continue
+      const earlier = adds.filter((add) => isCompleted(add) && completedAt(add) < read.invoked)
+      return [...earlier.filter(({ operation }) => members.has(codes.of(operation.value))), read]
+    }
+  }
+  return undefined
+}
 
 /**
  * The verdict on a history at the level `convergent`.
@@ -31,6 +56,8 @@ export const convergence = (
   const isQuery = ({ operation }: RecordedOperation): boolean => object.isQuery?.(operation) === true
   const all = inInvocationOrder(operations)
   const happened = all.filter(({ outcome }) => outcome._tag !== "Failed")
+  const impossible = impossibleRead(object, happened)
+  if (impossible !== undefined) return check(impossible)
   const quietFrom = maximum(
     happened.filter((one) => !isQuery(one)).map((one) => isCompleted(one) ? completedAt(one) : one.invoked),
   )

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest"
 import {
   assertConsistent,
   explain,
+  growOnlySet,
   HistoryReader,
   judge,
   type RecordedOperation,
@@ -50,6 +51,25 @@ describe("convergence", () => {
     ]],
   ])("is %s if %s", (expected, _, reads, time) => {
     expect(judged(reads, time).verdict).toBe(expected)
+  })
+
+  it.each([
+    ["consistent", []],
+    ["consistent", [2]],
+    ["inconsistent", [1, 1]],
+    ["inconsistent", [1, 3]],
+  ])("is %s if a set's replica returns %j before it has settled", (expected, values) => {
+    const returning = (recorded: Recorded, values: ReadonlyArray<number>): Recorded => ({
+      ...recorded,
+      outcome: { _tag: "Ok", result: { _tag: "ReadOk", values }, at: recorded.invoked + 1 },
+    })
+    const history = [
+      { ...add, operation: { _tag: "Add", value: 1 } },
+      { ...add, process: "c", operation: { _tag: "Add", value: 2 }, outcome: { _tag: "Unknown" } } as const,
+      returning(stale, values),
+      returning({ ...fresh, isFinal: true }, [1, 2]),
+    ]
+    expect(judge<any, any>(growOnlySet(), history, { consistency: "convergent" }).verdict).toBe(expected)
   })
 
   it("asks which reads are final", () => {

@@ -33,7 +33,9 @@ it.each(["linearizable", "convergent"] as const)("agrees with the general search
       const history = steps.map(({ kind, lasts, shift, value }, index) => {
         const values = steps.slice(0, index).filter(({ kind }) => kind < 2).map(({ value }) => value)
         const [invoked, at] = [index + shift, index + shift + lasts]
-        const one = kind > 2 ? read(values, invoked, at) : add(value, invoked, kind === 0 ? at : undefined)
+        const one = kind > 2
+          ? read([...new Set(values)], invoked, at)
+          : add(value, invoked, kind === 0 ? at : undefined)
         return { ...one, process: `p${index}` }
       })
       const { verdict } = judge(growOnlySet(), history, { consistency, bytes: 1 })
