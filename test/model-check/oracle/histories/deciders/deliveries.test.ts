@@ -61,6 +61,10 @@ it("decides a long history without a search, and names the lost message", () => 
     .toEqual(["  p17  Enqueue 77 → ok", "  p28  Drained → ok"])
 })
 
-it("does not assert that a queue which was never drained has lost nothing", () => {
-  expect(() => assertConsistent(atLeastOnceQueue(), backlog(77).slice(0, -1))).toThrow("never drained")
+it("does not assert that a queue has lost nothing, unless it was drained after its last enqueue", () => {
+  const undrained = backlog(77).slice(0, -1)
+  for (const history of [undrained, [call(0, drained[0], -2, -1, drained[1]), ...undrained]]) {
+    expect(() => assertConsistent(atLeastOnceQueue(), history)).toThrow("not drained at the end")
+  }
+  expect(assertConsistent(atLeastOnceQueue(), backlog()).verdict).toBe("consistent")
 })
