@@ -22,14 +22,17 @@ const inCodePointOrder = (text: string): string =>
 
 /** The keys of a history, in the order that one type of bounds implies. */
 class KeyOrder {
+  /** Whether the history has keys, but none that such bounds can be compared with. */
+  readonly excludesAll: boolean
   readonly #sorted: ReadonlyArray<{ readonly key: string; readonly rank: Bound }>
   readonly #rankOf: (key: Bound) => Bound
 
-  constructor(keys: Iterable<string>, type: "string" | "number") {
+  constructor(keys: ReadonlySet<string>, type: "string" | "number") {
     this.#rankOf = type === "number" ? Number : (key) => inCodePointOrder(String(key))
     this.#sorted = [...keys].filter((key) => type === "string" || /^-?\d+(\.\d+)?$/.test(key))
       .map((key) => ({ key, rank: this.#rankOf(key) }))
       .toSorted((one, other) => Number(one.rank > other.rank) - Number(one.rank < other.rank))
+    this.excludesAll = keys.size > 0 && this.#sorted.length === 0
   }
 
   within({ from, to }: RangeRead): ReadonlyArray<string> {
@@ -55,7 +58,8 @@ const isKeyed = (transaction: RecordedTransaction): transaction is KeyedTransact
 /**
  * Replaces each range read with a read of every key of the history that lies in its range.
  *
- * @throws {@link InvalidHistory} if a range read has returned a key twice, or one outside its range.
+ * @throws {@link InvalidHistory} if a range read has returned a key twice, or one outside its range, or if its bounds are
+ *   numbers although no key is.
  */
 export const withSingleKeys = (transactions: ReadonlyArray<RecordedTransaction>): ReadonlyArray<KeyedTransaction> => {
   const orders = new Map<string, KeyOrder>()
@@ -74,7 +78,10 @@ export const withSingleKeys = (transactions: ReadonlyArray<RecordedTransaction>)
       if (values.has(key)) reject(`a range read has returned the key ${show(key)} twice`)
       values.set(key, value)
     }
-    const keys = orderOf(typeof (range.from ?? range.to) === "number" ? "number" : "string").within(range)
+    const order = orderOf(typeof (range.from ?? range.to) === "number" ? "number" : "string")
+    // Such a range would hide every phantom.
+    if (order.excludesAll) reject("the bounds of a range are numbers, but no key is; use one type for both")
+    const keys = order.within(range)
     const reads = keys.map((key): KeyStep => ({ _tag: "Read", key, value: values.get(key) ?? null }))
     for (const key of keys) values.delete(key)
     for (const key of values.keys()) {

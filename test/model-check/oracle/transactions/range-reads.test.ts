@@ -106,6 +106,7 @@ describe.each([
     ["has returned the key \"b\" twice", [{ _tag: "ReadRange", entries: [entry, entry] }]],
     ["both strings or both numbers", [{ _tag: "ReadRange", from: 1, to: "b", entries: [] }]],
     ["use one type for both", [{ _tag: "ReadRange", to: "9", entries: [] }, { _tag: "Write", key: 10, value: 1 }]],
+    ["but no key is", [{ _tag: "ReadRange", to: 12, entries: [] }, { _tag: "Write", key: "09:00", value: 1 }]],
     ["both as a list and as a register", [{ _tag: "Append", ...entry }, { _tag: "ReadRange", entries: [] }]],
     ["deletions are not supported", [{ _tag: "Delete", key: "b" }]],
     ["deletions are not supported", [{ _tag: "Write", key: "b", value: null }]],
