@@ -123,8 +123,11 @@ export const recordableObjects = {
   "grow-only-set": recordable(none, growOnlySet),
   log: recordable(none, appendLog),
   bank: recordable(
-    Schema.Struct({ initial: Schema.Record(Schema.String, Schema.Number) }),
-    ({ initial }) => bank(initial),
+    Schema.Struct({
+      initial: Schema.Record(Schema.String, Schema.Number),
+      overdrafts: Schema.optionalKey(Schema.Boolean),
+    }),
+    ({ initial, ...options }) => bank(initial, options),
     { initial: {} },
   ),
   mutex: recordable(Schema.Struct(reentrance), mutex),

@@ -4,6 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
+import { validateFlags } from "../../model/validation/flags.ts"
+import { knownOptions } from "../../model/validation/options.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 
@@ -48,8 +50,11 @@ export type BankResult = typeof BankResult.Type
 export type Balances = { readonly [account: string]: number }
 
 /**
- * The specification of bank accounts with transfers and no overdrafts, as in Jepsen's bank test. An unknown account has
- * a balance of 0, and is created by the first transfer to it.
+ * The specification of bank accounts with transfers, as in Jepsen's bank test. An unknown account has a balance of 0, and
+ * is created by the first transfer to it.
+ *
+ * @param options - `overdrafts`: whether every transfer succeeds, even if it leaves a negative balance, as with Jepsen's
+ *   `:negative-balances?`; false by default.
  *
  * @example
  * ```ts
@@ -62,8 +67,13 @@ export type Balances = { readonly [account: string]: number }
  *
  * @category Data types
  */
-export const bank = (initial: Balances): SequentialObject<Balances, BankOperation, BankResult> =>
-  withOperationSchemas(
+export const bank = (
+  initial: Balances,
+  options: { readonly overdrafts?: boolean } = {},
+): SequentialObject<Balances, BankOperation, BankResult> => {
+  validateFlags(knownOptions("bank", options, ["overdrafts"]), ["overdrafts"])
+  const { overdrafts = false } = options
+  return withOperationSchemas(
     { operations: BankOperation.cases, results: BankResult.cases },
     {
       initial,
@@ -71,9 +81,10 @@ export const bank = (initial: Balances): SequentialObject<Balances, BankOperatio
       apply: (state, operation) => {
         if (operation._tag === "Balances") return [state, { _tag: "BalancesOk", balances: state }]
         const { amount, from, to } = operation
-        if ((state[from] ?? 0) < amount) return [state, { _tag: "TransferOk", moved: false }]
+        if (!overdrafts && (state[from] ?? 0) < amount) return [state, { _tag: "TransferOk", moved: false }]
         const taken = { ...state, [from]: (state[from] ?? 0) - amount }
         return [{ ...taken, [to]: (taken[to] ?? 0) + amount }, { _tag: "TransferOk", moved: true }]
       },
     },
   )
+}

@@ -333,6 +333,22 @@ it("takes a written value from the completion if the invocation has none", () =>
   expect([verdict(history("3")), verdict(history("nil"))]).toEqual(["consistent", "inconsistent"])
 })
 
+it("names the value of a write's completion as ignored if it differs from the invocation's", () => {
+  const ignored = (text: string) => readerOf(text, "register", { format: "jepsen" }).ignored.fields
+  const history = writeThenRead("3", "3")
+  expect([ignored(history), ignored(history.replace(":value 3", ":value 4"))]).toEqual([[], ["value of :ok"]])
+})
+
+it("accepts a negative balance only in a bank with overdrafts", () => {
+  const history = read(
+    writeThenRead("{:from 0 :to 1 :amount 5}", "{0 -4, 1 5}").replaceAll(":write", ":transfer"),
+    "bank",
+  )
+  const verdicts = [{}, { overdrafts: true }]
+    .map((settings) => judge(recordableObjects.bank.make({ initial: { 0: 1, 1: 0 }, ...settings }), history).verdict)
+  expect(verdicts).toEqual(["inconsistent", "consistent"])
+})
+
 describe("a set's workload", () => {
   const history = (f: string, found: string) => writeThenRead("1", found).replaceAll(":write", f)
 
