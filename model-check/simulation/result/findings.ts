@@ -163,7 +163,10 @@ export const findingsOfSearch = async (progress: Progress, { limit, violation }:
   rejectWarmCaches(session)
   // Only a complete search shows that no schedule has a result.
   if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
-    throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
+    throw invalid(
+      "no operation in the recorded history ever had a result that could be wrong; " +
+        "call the function that world.record returns, and also record a read, or Drained for an at-least-once queue",
+    )
   }
   const { isDisconnected, limits, list: assumed } = assumptions
   const sentences = assumed.map(({ message }) => message)

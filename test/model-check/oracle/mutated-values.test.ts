@@ -511,7 +511,10 @@ it.each([
 it("world.record warns of an instance", async () => {
   const { warnings = [] } = await simulate((world) => {
     const call = world.record(register(0))
-    world.process("a", () => call(new Write(), () => {}))
+    world.process("a", async () => {
+      await call(new Write(), () => {})
+      await call({ _tag: "Read" }, () => ({ _tag: "ReadOk", value: 1 }))
+    })
   })
   expect(warnings.map(({ kind }) => kind)).toContain("uncopiedValue")
 })

@@ -258,6 +258,21 @@ describe("a recorded history", () => {
     expect(violation?.kind).toBe("history")
   })
 
+  it("needs a completed read in some execution, but not in each", async () => {
+    const scenario = (isReading: boolean): Scenario => (world) => {
+      const call = world.record(sharedCounter())
+      let count = 0
+      const store = world.remote("store", { add: async () => void count++, get: async () => count })
+      world.process("a", () => call({ _tag: "Add", amount: 1 }, () => store.add()))
+      world.process("b", async () => {
+        if (await store.get() === 0 || !isReading) return
+        await call({ _tag: "Read" }, async () => ({ _tag: "ReadOk", value: await store.get() }))
+      })
+    }
+    expect((await simulate(scenario(true))).verdict).toBe("holds")
+    await expect(simulate(scenario(false))).rejects.toThrow("record a read")
+  })
+
   it.each<[string, (call: any) => unknown]>([
     ["no operation in the recorded history", () => {}],
     ["is not one of Lock", (call) => call({ _tag: "lock" }, () => {})],
