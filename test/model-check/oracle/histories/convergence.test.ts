@@ -45,7 +45,7 @@ describe("convergence", () => {
     ["unknown", "a stale read precedes one that has failed", [stale, read("b", 20, "fails"), read("c", 20, 1)]],
     ["inconsistent", "the last read of a process is stale", [stale, read("c", 20, 1)]],
     ["consistent", "a read precedes an update that has timed out", [
-      read("b", 2, 1),
+      read("b", 2, 0),
       { ...add, invoked: 5, outcome: { _tag: "Unknown" } },
       read("c", 20, 2),
     ]],
