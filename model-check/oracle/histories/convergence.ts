@@ -29,7 +29,7 @@ const impossibleRead = (object: JudgedObject, happened: Operations): Operations 
     const adds = part.filter(({ operation }) => operation._tag === "Add")
     const added = new Set(adds.map(({ operation }) => codes.of(operation.value)))
     for (const read of part) {
-      const values: unknown = answerOf(read)?.result?.values
+      const { values } = Object(answerOf(read)?.result)
       if (!Array.isArray(values)) continue
       const members = new Set(values.map((value) => codes.of(value)))
       if (members.size === values.length && members.isSubsetOf(added)) continue
