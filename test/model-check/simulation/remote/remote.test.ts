@@ -3,7 +3,7 @@ import { EventEmitter } from "node:events"
 import { setTimeout as sleep } from "node:timers/promises"
 import { promisify } from "node:util"
 import { describe, expect, it } from "vitest"
-import { mutex, sharedCounter } from "../../../../model-check/oracle/index.ts"
+import { assertConsistent, HistoryRecorder, mutex, sharedCounter } from "../../../../model-check/oracle/index.ts"
 import {
   type FaultBudgets,
   type RemoteOptions,
@@ -258,16 +258,20 @@ describe("a recorded history", () => {
     expect(violation?.kind).toBe("history")
   })
 
-  it("needs a completed read in some execution, but not in each", async () => {
+  it.each(["world.record", "assertConsistent"])("needs a read in some execution, but not in each: %s", async (way) => {
     const scenario = (isReading: boolean): Scenario => (world) => {
-      const call = world.record(sharedCounter())
+      const history = new HistoryRecorder<any, any>()
+      const call = way === "world.record"
+        ? world.record(sharedCounter())
+        : (operation: any, perform: () => Promise<any>) => history.run(operation._tag, operation, perform)
       let count = 0
       const store = world.remote("store", { add: async () => void count++, get: async () => count })
-      world.process("a", () => call({ _tag: "Add", amount: 1 }, () => store.add()))
+      world.process("a", () => call({ _tag: "Add", amount: 1 }, () => store.add().then(() => ({ _tag: "AddOk" }))))
       world.process("b", async () => {
         if (await store.get() === 0 || !isReading) return
         await call({ _tag: "Read" }, async () => ({ _tag: "ReadOk", value: await store.get() }))
       })
+      return () => void (way === "assertConsistent" && assertConsistent(sharedCounter(), history))
     }
     expect((await simulate(scenario(true))).verdict).toBe("holds")
     await expect(simulate(scenario(false))).rejects.toThrow("record a read")
