@@ -9,8 +9,9 @@ import { SLOW_CALL } from "../execution/near-timers.ts"
 import type { Outcome } from "../result/outcome.ts"
 import type { OpenOption } from "../scheduling/facts.ts"
 import { parseToken } from "../search/replay-token.ts"
+import { searchSingleBreaks } from "../search/single-breaks.ts"
 import { searchSlowCalls } from "../search/slow-calls.ts"
-import { failureOf, type Main, mayAsk, type Pass, type Searched, shareOf } from "./pass.ts"
+import { failureOf, type Main, mayAsk, type Pass, type Prelude, type Searched, shareOf } from "./pass.ts"
 import { near } from "./stale-tokens.ts"
 
 /**
@@ -32,13 +33,13 @@ const asQuestion = async (main: Main, searched: Searched, title: string, conditi
 }
 
 /** A pass with the strict value of an option that the scenario omits, if the main one has relied on the lenient value. */
-const strict = (name: OpenOption, value: string, condition: (remotes: string) => string): Pass => ({
+const strict = (name: OpenOption, value: string, condition: (remotes: string) => string, prelude?: Prelude): Pass => ({
   applies: (main) => mayAsk(main) && main.session.assumptions.openFacts.has(name),
   run: async (main) => {
     const { assumptions, settings } = main.session
     // A shared pool depends on the order of all steps.
     const isolated = settings.isolated && name !== "sharedPool"
-    const searched = await main.again(name, { maxTotalSteps: shareOf(main, 1_000), isolated })
+    const searched = await main.again(name, { maxTotalSteps: shareOf(main, 1_000), isolated }, prelude)
     const remotes = [...assumptions.openFacts.get(name)!].join(" or ")
     return asQuestion(main, searched, `The search with ${value} for ${remotes}`, condition(remotes))
   },
@@ -73,6 +74,14 @@ export const openOptions: ReadonlyArray<Pass> = [
     (name) =>
       `ioredis sends a command to ${name} again after a lost message, as its options say. If so, give world.redis ` +
       "{ resend: true }, and otherwise { resend: false }",
+  ),
+  strict(
+    "demotes",
+    "{ demotes: true }",
+    (name) =>
+      `the old primary of ${name} can keep its connections after a failover, and reject their writes with READONLY. If ` +
+      "so, give world.server { demotes: true }, and otherwise { demotes: false }",
+    searchSingleBreaks(({ action }) => action === "failover"),
   ),
 ]
 

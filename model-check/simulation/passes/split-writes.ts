@@ -11,22 +11,17 @@
  *
  * @module
  */
-import { SimulationError } from "../base/simulation-error.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
 import type { SplitWrites } from "../base/split-writes.ts"
-import { firstLineOf, type Outcome, withResult } from "../result/outcome.ts"
+import type { Outcome } from "../result/outcome.ts"
 import type { Findings, Note } from "../result/result.ts"
 import type { PassName } from "../scheduling/facts.ts"
-import { Failures } from "../scheduling/failures.ts"
 import { searchSlowCommits } from "../search/slow-commits.ts"
+import { asViolation, failed } from "./confirmation.ts"
 import { type Main, type Pass, type Prelude, type Searched, shareOf } from "./pass.ts"
-
-const LEFTOVERS = "Now the first schedule fails too, so the scenario leaves data behind. Reset that data in the setup."
 
 /** The warnings about errors that the code has caught, which a race may cause as well. */
 const CAUGHT = new Set<SimulationWarning["kind"]>(["caughtAssertion", "programmingError"])
-
-const failed = (error: unknown): Partial<Searched> => ({ error })
 
 /** Why the second search does not run, if so. */
 const whySkipped = ({ facts, result: { executions, verdict }, session }: Main): SplitWrites["skipped"] => {
@@ -37,48 +32,19 @@ const whySkipped = ({ facts, result: { executions, verdict }, session }: Main): 
   return session.deadline.isAborted ? "interrupted" : undefined
 }
 
-/** Whether the first schedule, or its setup, fails now. Any other error of the simulation says nothing about the data. */
-const showsLeftovers = ({ error, findings }: Partial<Searched>): boolean =>
-  findings
-    ? findings.result.violation !== undefined
-    : !(error instanceof SimulationError) || error.reason === "unrepeatable"
-
 const notesOf = (main: Main, { passed, result: { warnings = [] } }: Findings, title: string): ReadonlyArray<Note> => {
   const isNew = ({ kind, target }: SimulationWarning): boolean =>
     CAUGHT.has(kind) && !main.result.warnings?.some((one) => one.kind === kind && one.target === target)
   return [{ kind: "passed", title, executions: passed }, ...warnings.filter(isNew)]
 }
 
-/** A failure of the pass is a violation, unless the scenario has only run out of data. */
-const outcomeOf = async (
-  main: Main,
-  { error, findings, progress }: Partial<Searched>,
-  title: string,
-): Promise<Outcome> => {
-  const { result, session: { fixture } } = main
-  const executions = (result.splitWrites?.executions ?? 0) + (progress?.executions ?? 0)
-  const unfinished = (error: unknown): Outcome => ({
-    kind: "unfinished",
-    title,
-    error,
-    splitWrites: { executions, error },
-  })
-  const violation = findings ? findings.result.violation : fixture.part(Failures).violation
-  // A kit throws this if it cannot check its subject.
-  if (violation?.error instanceof SimulationError) return unfinished(violation.error)
-  // A stock that no setup refills may have lasted just for the first search. But a race may leave data behind too.
-  const hasLeftovers = violation && showsLeftovers(await main.again("main", { maxExecutions: 1 }).catch(failed))
-  if (violation && (hasLeftovers || !findings)) {
-    const cause = hasLeftovers ? LEFTOVERS : `That search has ended with an error: ${firstLineOf(error)}`
-    return { kind: "unconfirmed", violation, cause, splitWrites: { executions, ...!findings && { error } } }
-  }
-  if (!findings) return unfinished(error)
-  if (violation || (findings.isSuspect && !main.isSuspect)) {
-    const counts = { executions: result.executions, steps: result.steps, cut: result.cut, faults: result.faults }
-    return { kind: "verdict", findings: withResult(findings, counts), splitWrites: { executions } }
-  }
-  const splitWrites = { ...result.splitWrites, executions }
-  return { kind: "nothingFound", notes: notesOf(main, findings, title), splitWrites }
+const outcomeOf = async (main: Main, searched: Partial<Searched>, title: string): Promise<Outcome> => {
+  const [{ error, findings, progress }, earlier] = [searched, main.result.splitWrites]
+  const executions = (earlier?.executions ?? 0) + (progress?.executions ?? 0)
+  const outcome = await asViolation(main, searched, title)
+  if (outcome.kind === "unfinished") return { ...outcome, splitWrites: { executions, error: outcome.error } }
+  if (outcome.kind !== "nothingFound") return { ...outcome, splitWrites: { executions, ...!findings && { error } } }
+  return { ...outcome, notes: notesOf(main, findings!, title), splitWrites: { ...earlier, executions } }
 }
 
 /** A pass that splits the statements of PostgreSQL, if the main one has seen such writes. */

@@ -59,6 +59,8 @@ export class Primary implements Replicated {
   generation = 0
   /** The digests of the scripts that it has got since its last failover. Absent before the first. */
   scripts: Set<string> | undefined
+  /** The option of `world.server`. It is absent if the scenario leaves it open. */
+  demotes: boolean | undefined = false
   readonly #network: Controller
   readonly #backend: Backend
   /** The writes of this generation. */
@@ -67,7 +69,7 @@ export class Primary implements Replicated {
   readonly #offsets = new Map<Writer, number>()
   /** How many writes of the log the replica is known to have. */
   #confirmed = 0
-  readonly #listeners: Array<() => void> = []
+  readonly #listeners: Array<(isDemoted: boolean) => void> = []
 
   constructor(network: Controller, backend: Backend, remote: Actor) {
     this.#network = network
@@ -76,9 +78,14 @@ export class Primary implements Replicated {
     network.agenda.failovers.servers.push(this)
   }
 
+  /** Whether the execution is between its setup and its final check. */
+  get isInSteps(): boolean {
+    return this.#network.isScheduling
+  }
+
   /** Whether a write could still be lost. */
   get isRecording(): boolean {
-    return this.#network.isScheduling && this.#network.agenda.budgets.failover > 0
+    return this.isInSteps && this.#network.agenda.budgets.failover > 0
   }
 
   get unconfirmed(): number {
@@ -88,8 +95,8 @@ export class Primary implements Replicated {
     return log.length - this.#confirmed
   }
 
-  /** Calls a listener, which must cut a connection, at the next failover. */
-  onFailover(listener: () => void): void {
+  /** Calls a listener, which must cut a connection unless the old primary keeps it, at the next failover. */
+  onFailover(listener: (isDemoted: boolean) => void): void {
     this.#listeners.push(listener)
   }
 
@@ -127,8 +134,12 @@ export class Primary implements Replicated {
     const losses = lost === 0 ? "no write" : counted(lost, "write")
     network.trace?.note(remote, `FAULT ${remote.name} fails over, and loses ${losses}`, "fault")
     for (const write of undone) network.trace?.note(remote, `  undone: ${this.#described(write)}`, "fault")
+    const isDemoted = this.#keepsConnections()
+    if (isDemoted) {
+      network.trace?.note(remote, "  the old primary becomes a replica, and keeps its connections", "fault")
+    }
     // First, so that no subscriber or blocked command sees the keys come back.
-    for (const cut of this.#listeners.splice(0)) cut()
+    for (const cut of this.#listeners.splice(0)) cut(isDemoted)
     this.#backend.enqueue(async () => {
       for (const { images, server } of undone.toReversed()) await server.revert(images)
     }, network.holdStep())
@@ -153,6 +164,15 @@ export class Primary implements Replicated {
     }
     this.#network.schedule(event)
     return event
+  }
+
+  /** Even where a planned failover demotes the primary, a crash closes its connections. */
+  #keepsConnections(): boolean {
+    const network = this.#network
+    if (this.demotes === false || this.#listeners.length === 0) return false
+    if (this.demotes) return network.pick(2) === 0
+    network.reliedOn("demotes", this.remote.name)
+    return network.facts.pass === "demotes"
   }
 
   #described({ caller, commands }: Write): string {
