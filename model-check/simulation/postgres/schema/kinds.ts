@@ -84,16 +84,22 @@ export const KINDS: Readonly<Record<string, Kind>> = {
           select string_agg(format(', constraint %I %s', conname, pg_get_constraintdef(oid)), '' order by oid),
             bool_or(conname not in (select conname from pg_constraint where conrelid = inhparent))
           from pg_constraint where conrelid = it.oid and contype in ('c', 'n') and coninhcount > 0 and convalidated
-        ) as inherited(constraints, has_own_names)
+        ) as inherited(constraints, has_own_names), lateral (
+          select string_agg(format('alter table %s alter %I set not null; ', relation, attname), '' order by attnum)
+          from pg_attribute where attrelid = it.oid and attnum > 0 and attnotnull
+            and ${isPlainNotNull("conrelid = attrelid and conkey = array[attnum]")}
+        ) as required(not_nulls)
       where relkind in ('r', 'p', 'f') and relispartition`,
     rank: RANK.table,
     definition: createTable("it", "'partition of', inhparent::regclass, bound"),
     // A table that was attached may order its columns differently. It may also have its own name for a `not null`, which
-    // cannot be renamed once it is inherited.
+    // cannot be renamed once it is inherited. It can only be attached with the constraints that its parent has by then.
     create: (definition) => `case when relkind = 'f' then null
         when layout = ${layoutOf("inhparent")} and has_own_names is not true then ${definition}
-        else format('%s; alter table %s attach partition %s %s',
-          ${createTable("it", "concat('(', layout, constraints, ')')")}, inhparent::regclass, relation, bound) end`,
+        else format('%s; %s alter table %s attach partition %s %s', ${
+          createTable("it", "concat('(', layout, constraints, ')')")
+        },
+          not_nulls, inhparent::regclass, relation, bound) end`,
   },
   view: {
     from: `${RELATIONS} as it where relkind = 'v'`,
