@@ -73,8 +73,10 @@ const restartsAfter = async (fixture: Fixture, ended: Attempt, replay?: Replay):
   const { error, findings } = ended
   const restarts = knowledge.takeRestarts()
   const reason = error instanceof SimulationError ? error.reason : undefined
-  // A client whose write was refused waits for the reply forever, and would stall the next setup.
-  if (restarts.length > 0 && reason !== "escaped") return restarts
+  // A client whose write was refused may still wait for the reply. It would stall the next setup, or queue the requests
+  // of the next execution, which would then fail for no reason of its own.
+  const wasRefused = reason === "escaped" || (reason === "invalid" && error === fixture.dataError)
+  if (restarts.length > 0 && !wasRefused) return restarts
   // A mistake in the use of the API does not depend on the data.
   const isMistake = reason === "invalid" || reason === "escaped"
   const hasFailed = findings ? (findings.result.violation ?? findings.excused) !== undefined : !isMistake
