@@ -30,8 +30,9 @@ const recipesFor = (database: string): Record<string, string> => {
   const script = "/docker-entrypoint-initdb.d/mark.sql"
   return {
     "As its owner, after each create database, even from a template": markOf(database),
-    "Docker Compose, with that statement in mark.sql": `volumes: ["./mark.sql:${script}"]`,
-    "GitHub Actions": `- run: docker exec \${{ job.services.postgres.id }} sh -c '${psql}' ${mark}`,
+    "Docker Compose, with that statement in mark.sql, and a new data volume": `volumes: ["./mark.sql:${script}"]`,
+    "GitHub Actions, if the service has a health check and the job runs directly on the runner":
+      `- run: docker exec \${{ job.services.postgres.id }} sh -c '${psql}' ${mark}`,
     Testcontainers: `.withCopyContentToContainer([{ content: ${mark}, target: "${script}" }])`,
   }
 }

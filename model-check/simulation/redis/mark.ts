@@ -43,7 +43,8 @@ export const marksOf = async (wire: Sender): Promise<ReadonlyArray<string>> => {
     "Instead, in its aclfile, if it has one": `user ${user} off`,
     "Until it restarts": `redis-cli acl setuser ${user}`,
     "Docker Compose": `command: redis-server --user ${user}`,
-    "GitHub Actions": `- run: docker exec \${{ job.services.redis.id }} redis-cli acl setuser ${user}`,
+    "GitHub Actions, if the service has a health check and the job runs directly on the runner":
+      `- run: docker exec \${{ job.services.redis.id }} redis-cli acl setuser ${user}`,
     Testcontainers: `await container.exec(["redis-cli", "acl", "setuser", "${user}"])`,
   })
 }
