@@ -4,14 +4,15 @@
  *
  * V8 tells a promise hook from which promise a new one derives, and both `then` and `await` derive one. So a promise from
  * which none derives has been dropped. The hook reads the stack of each promise, which is slow, so it watches the first
- * execution that ends, and later ones only if that one had work to wait for.
+ * execution that ends, and later ones only if that one had work to wait for, or the check has an async loop.
  *
  * @module
  */
+import { Predicate } from "effect"
 import { promiseHooks } from "node:v8"
 import { currentActor } from "../base/actor.ts"
 import { SimulationError } from "../base/simulation-error.ts"
-import { callSites, isOurSite, isProjectSite } from "../base/source-place.ts"
+import { callSites, isOurSite, isProjectSite, sourceBefore } from "../base/source-place.ts"
 import type { Controller } from "../remote/controller.ts"
 import type { RealTime } from "./real-time.ts"
 
@@ -35,12 +36,20 @@ class Habits {
   dropsPromises: boolean | undefined
   /** The places that start work without end, such as a poller. */
   readonly endless = new Set<string>()
+  /** Whether the promise from each place is tested as a condition. */
+  readonly isTested = new Map<string, boolean>()
 }
 
 /** How a dropped promise has ended. */
 type Dropped = { readonly place: string } & ({ readonly value: unknown } | { readonly error: unknown })
 
 const ARRAY_METHODS = /^(?:every|some|filter|find\w*|forEach|map|flatMap)$/
+
+/** A loop that drops the promises of its callback. In the first execution, its list may be empty. */
+const ASYNC_LOOP = /\.(?:every|some|filter|find|forEach)\(\s*async\b/
+
+/** The text before a call whose result is tested: `assert.ok(db.find(id))` or `!find(id)`, but not `db!.save()`. */
+const TEST = /(?:\b(?:assert|ok|expect|if) ?\(\s*|(?<![\w$)\]])!)[\w$.]*$/
 
 const hasFile = (site: NodeJS.CallSite): boolean => Boolean(site.getFileName())
 
@@ -59,9 +68,14 @@ export class DroppedPromises {
     this.#habits = execution.fixture.part(Habits)
   }
 
-  /** Watches the code of the scenario until the result is disposed. A kit writes its own checks. */
-  watch(): Disposable | undefined {
-    if (this.#habits.dropsPromises === false || this.#execution.kit !== undefined) return undefined
+  /**
+   * Watches the code of the scenario until the result is disposed. A kit writes its own checks.
+   *
+   * @param check - the final check, if that is about to run.
+   */
+  watch(check?: () => unknown): Disposable | undefined {
+    if (this.#execution.kit !== undefined) return undefined
+    if (this.#habits.dropsPromises === false && !(check && ASYNC_LOOP.test(String(check)))) return undefined
     this.#file = undefined
     const stop = promiseHooks.onInit((promise, parent) => this.#created(promise, parent))
     return { [Symbol.dispose]: () => stop() }
@@ -72,6 +86,13 @@ export class DroppedPromises {
     const outcomes = this.#started.length > 0 ? await this.#waitForAll() : []
     if (!this.#execution.hasFailed) this.#habits.dropsPromises ??= outcomes.length > 0
     return outcomes
+  }
+
+  /** Whether a dropped promise has a verdict: it holds a boolean, or the check has tested the promise for its value. */
+  hasVerdict(dropped: Dropped): boolean {
+    if (!("value" in dropped)) return false
+    return [dropped.value].flat().some(Predicate.isBoolean) ||
+      this.#habits.isTested.getOrInsertComputed(dropped.place, (place) => TEST.test(sourceBefore(place)))
   }
 
   async #waitForAll(): Promise<ReadonlyArray<Dropped>> {

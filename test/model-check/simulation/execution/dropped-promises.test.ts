@@ -25,7 +25,7 @@ const slowly = async (isFirst: IsFirst): Promise<void> => {
 
 const MISTAKE = {
   reason: "invalid",
-  message: expect.stringMatching(/drops the promise of a boolean at test.*\.ts:\d+/),
+  message: expect.stringMatching(/drops the promise of a condition at test.*\.ts:\d+/),
 }
 
 describe("a final check that drops a promise", () => {
@@ -39,6 +39,28 @@ describe("a final check that drops a promise", () => {
     ["a call after an await", async (isFirst) => (await sleep(1), assert(isFirst("a")))],
   ])("is a mistake if that has a boolean: %s", async (_, check) => {
     await expect(simulate(signing((isFirst) => () => check(isFirst)))).rejects.toMatchObject(MISTAKE)
+  })
+
+  it.each<[string, (rowOf: () => Promise<unknown>) => unknown]>([
+    ["assert", (rowOf) => assert(rowOf())],
+    ["assert.ok", (rowOf) => assert.ok(rowOf(), "the row is missing")],
+    ["expect", (rowOf) => void expect(rowOf()).toBeDefined()],
+    ["a negation", (rowOf) => !!rowOf()],
+  ])("is a mistake if it tests that for a row: %s", async (_, check) => {
+    for (const row of [{ id: 1 }, undefined]) {
+      const scenario = signing((_, world) => {
+        const rowOf = world.remote("db", async () => row)
+        return () => check(rowOf)
+      })
+      await expect(simulate(scenario)).rejects.toMatchObject(MISTAKE)
+    }
+  })
+
+  it("is found in a loop that is empty in the first execution", async () => {
+    await expect(simulate(signing((isFirst) => async () => {
+      const overtaken = await isFirst("a") ? [] : ["a"]
+      return overtaken.every(async (name) => await isFirst(name))
+    }))).rejects.toMatchObject(MISTAKE)
   })
 
   it.each<[string, (isFirst: IsFirst) => unknown]>([
@@ -69,6 +91,9 @@ describe("a final check that drops a promise", () => {
         while (await sleep(5_000, true));
       })()],
     ["has lost a race", (isFirst) => Promise.race([isFirst("c").then(() => true), sleep(100).then(() => false)])],
+    ["has a result that nothing tests", (isFirst) => (assert(isFirst), void isFirst("a").then(() => ({ id: 1 })))],
+    ["follows a non-null assertion", () => void [{ save: async () => "OK" }].at(0)!.save()],
+    ["is awaited by an expectation", (isFirst) => expect(isFirst("c")).resolves.toBe(false).then(() => {})],
     ["handles its error", (isFirst) => void slowly(isFirst).catch(() => {})],
     ["belongs to the application", async (isFirst) => void await lookUpAndCache(isFirst)],
     ["is awaited later", (isFirst) =>
