@@ -12,7 +12,7 @@ import { Predicate } from "effect"
 import { promiseHooks } from "node:v8"
 import { currentActor } from "../base/actor.ts"
 import { SimulationError } from "../base/simulation-error.ts"
-import { callSites, isOurSite, isProjectSite, sourceBefore } from "../base/source-place.ts"
+import { asStack, callSites, isOurSite, isProjectSite, sourceBefore } from "../base/source-place.ts"
 import type { Controller } from "../remote/controller.ts"
 import type { RealTime } from "./real-time.ts"
 
@@ -23,7 +23,7 @@ interface Watched extends Controller {
 
 /** A promise that the hook has seen. */
 interface Origin {
-  /** Present if the watched code has started it: the frame, as a stack has it. */
+  /** Present if the watched code has started it: a stack with only that frame. */
   readonly place: string | undefined
   /** Present if an `await` has created it: the origin of the promise from which it derives. */
   readonly awaited: Origin | undefined
@@ -144,7 +144,7 @@ export class DroppedPromises {
     const isOfAwait = isDerived && stack[0]?.getFunctionName() !== "then"
     const starter = isOfAwait ? undefined : this.#starterIn(stack, isDerived)
     this.#origins.set(promise, {
-      place: starter && `    at ${starter}`,
+      place: starter && asStack(starter),
       awaited: isOfAwait ? source : undefined,
       consumers: 0,
     })

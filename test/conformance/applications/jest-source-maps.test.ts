@@ -22,6 +22,11 @@ const TEST = `import { writeFileSync } from "node:fs"
       })
       reports.push(report)
     }
+    await simulate((world) => {
+      const db = world.remote("db", { find: async () => ({ id: 1 }) })
+      world.process("a", () => db.find())
+      return () => expect(db.find()).toBeDefined()
+    }).catch(({ message }) => reports.push(message))
     writeFileSync("reports.json", JSON.stringify(reports))
   })`
 
@@ -42,5 +47,6 @@ it("cites the test's line, and not the source of a package, before and after wor
   })
   expect({ status, stderr }).toMatchObject({ status: 0 })
   const cited = expect.stringMatching(/a: timer.* {2}a\.test\.ts:9\n/)
-  expect(JSON.parse(readFileSync(join(folder, "reports.json"), "utf8"))).toEqual([cited, cited])
+  const dropped = expect.stringContaining("drops the promise of a condition at a.test.ts:17,")
+  expect(JSON.parse(readFileSync(join(folder, "reports.json"), "utf8"))).toEqual([cited, cited, dropped])
 })
