@@ -1,5 +1,5 @@
 /**
- * The copy for the option `reset` ends a setup halfway, before it could register the teardown of a client that it has
+ * The check of a database's mark ends a setup halfway, before it could register the teardown of a client that it has
  * opened. That client must not keep Node alive. Its socket stays open, since the test may have kept the client.
  *
  * @module

@@ -103,7 +103,6 @@ const { verdict } = await simulate(async (world) => {
   await own.connect()
   const connecting = new Redis(Number(port), "127.0.0.1")
   world.server(url)
-  world.server("redis://127.0.0.1:" + port + "/1", { reset: true })
   world.teardown(() => (connecting.disconnect(), own.end()))
   world.process("a", () => new pg.Pool({ connectionString: url }).query("select"))
 })

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { execFileSync } from "node:child_process"
 import { Client, Pool } from "pg"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest"
 import { checkIdempotency } from "../../../model-check/conformance/index.ts"
@@ -118,11 +119,27 @@ describe("an unmarked database is rejected", () => {
     await assertRefused(simulate(failing("dev"), { ...LIMITS, replay: replay! }))
   })
 
-  it("on the test's own client, even if the simulation could not log in", () =>
-    assertRefused(simulate(async (world) => {
-      world.server(urlOf("dev", "nobody"))
-      await dev.query(CLEAR)
-    }, LIMITS)))
+  it.each<[string, (world: World) => unknown]>([
+    ["world.server", (world) => world.server(urlOf("dev"))],
+    ["world.postgres", (world) => world.postgres(poolOf("dev"))],
+  ])("by %s, before a child process can clear it", (_, declare) => {
+    const program = `const client = new (require("pg").Client)(process.argv[1])
+      client.connect().then(() => client.query(process.argv[2])).then(() => client.end())`
+    return assertRefused(simulate((world) => {
+      declare(world)
+      execFileSync(process.execPath, ["-e", program, urlOf("dev"), CLEAR], { cwd: import.meta.dirname })
+      world.process("a", () => {})
+    }, LIMITS))
+  })
+
+  it("if the simulation cannot log in to see the mark, although the test's own client can", () =>
+    assertRefused(
+      simulate(async (world) => {
+        world.server(urlOf("dev", "nobody"))
+        await dev.query(CLEAR)
+      }, LIMITS),
+      `role "nobody" does not exist`,
+    ))
 })
 
 describe("assertDisposable", () => {

@@ -4,6 +4,7 @@
  * @module
  */
 import { createClient } from "@redis/client"
+import { execFileSync } from "node:child_process"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest"
 import { checkLock } from "../../../model-check/conformance/index.ts"
 import { assertDisposable, type Scenario, simulate, type World } from "../../../model-check/simulation/index.ts"
@@ -50,7 +51,16 @@ describe("an unmarked database is rejected", () => {
       world.process("a", () => {})
     }, LIMITS)))
 
-  it("by world.remote with the setup's own client, beside a declared server", () =>
+  it("by world.redis, before a child process can clear it", () => {
+    const program = `require("node:net").connect(${port}, "127.0.0.1").end("FLUSHDB\\r\\n").resume()`
+    return assertRefused(simulate((world) => {
+      world.redis(dev)
+      execFileSync(process.execPath, ["-e", program])
+      world.process("a", () => {})
+    }, LIMITS))
+  })
+
+  it("by world.remote with the setup's own client, although another declaration then restarts the setup", () =>
     assertRefused(simulate(async (world) => {
       const client = await connect(0)
       world.teardown(() => client.destroy())
@@ -97,16 +107,30 @@ describe("an unmarked database is rejected", () => {
     })))
 })
 
-it("runs no setup again to check the mark", async () => {
-  let [started, finished] = [0, 0]
-  await simulate((world) => {
-    started++
-    world.redis(marked)
-    world.server(urlOf(2), { name: "declared" })
+it("the check of the marks closes the clients of an interrupted setup, but not a shared one", async () => {
+  const created: Array<Client> = []
+  const { verdict } = await simulate(async (world) => {
+    world.redis(marked, { name: "shared" })
+    for (const name of ["first", "second"]) {
+      created.push(await connect(2))
+      world.redis(created.at(-1)!, { name })
+    }
+    const own = created.slice(-2)
+    world.teardown(() => Promise.all(own.map((client) => client.close())))
     world.process("a", () => marked.get("key"))
-    finished++
   }, LIMITS)
-  expect(started).toBe(finished)
+  expect([verdict, created.filter(({ isOpen }) => isOpen).length, marked.isOpen]).toEqual(["holds", 0, true])
+})
+
+it("the check of the marks closes no shared client of a setup that chooses among several", async () => {
+  const pair = await Promise.all([connect(2), connect(2)])
+  onTestFinished(() => pair.forEach((client) => client.destroy()))
+  const { verdict } = await simulate((world) => {
+    const clients = world.choose("servers", [1, 2]) === 1 ? [marked] : pair
+    clients.forEach((client, at) => world.redis(client, { name: `redis${at}` }))
+    world.process("a", () => clients[0].get("key"))
+  }, LIMITS)
+  expect([verdict, ...pair.map(({ isOpen }) => isOpen)]).toEqual(["holds", true, true])
 })
 
 describe("assertDisposable", () => {
