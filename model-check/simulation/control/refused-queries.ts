@@ -44,7 +44,7 @@ const requestsIn = (chunk: unknown): ReadonlyArray<{ readonly type: string; read
 }
 
 /** The first message to PostgreSQL has its length, and then version 3 or a request for TLS or for a cancellation. */
-const isLogin = (chunk: Buffer): boolean =>
+export const isLogin = (chunk: Buffer): boolean =>
   chunk.length >= 8 && chunk.readInt32BE() === chunk.length && [3, 1234].includes(chunk.readInt16BE(4))
 
 /** Whether a write starts a login or a request of either server. */

@@ -12,15 +12,15 @@ import { Socket } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import { type Environment, outside, owningActor } from "../base/actor.ts"
 import { invalid, SimulationError } from "../base/simulation-error.ts"
-import { ownSockets } from "../control/disposable.ts"
 import { Interception } from "../control/interception.ts"
-import { SharedResets } from "../control/shared-resets.ts"
+import { seeds, SharedResets } from "../control/shared-resets.ts"
 import { type Controller, controllerOf } from "../remote/controller.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
 import { type Guard, HeldConnection, type Listener } from "./held-connection.ts"
 import { PostgresGuard } from "./postgres-guard.ts"
 import { RedisGuard } from "./redis-guard.ts"
-import { bytesOf } from "./socket.ts"
+import { watchSeeds } from "./seeds.ts"
+import { bytesOfWrite, isOfClient } from "./socket.ts"
 
 /** A refused client may have further requests in its queue. The guard stays until it has been quiet for a period. */
 const QUIET = { period: 200, maxPeriods: 25 }
@@ -32,6 +32,8 @@ const interception = new Interception()
 
 /** The latest execution of each simulation or kit that is running. */
 const running = new Map<Fixture, Controller>()
+
+watchSeeds(() => running.size > 0)
 
 /** The executions that a refusal has ended. Their code may outlive the simulation, and stays guarded. */
 const refused = new WeakSet<Environment>()
@@ -48,7 +50,7 @@ const suspects = (): ReadonlyArray<Controller> => {
 }
 
 const listenerFor = (networks: ReadonlyArray<Controller>, connection: HeldConnection): Listener => ({
-  uses: (database) => networks.forEach(({ fixture }) => fixture.part(SharedResets).use(database)),
+  uses: (database) => networks.forEach(({ fixture }) => fixture.part(SharedResets).expose(database)),
   refuses: (cause) => {
     const error = cause instanceof SimulationError
       ? cause
@@ -66,10 +68,6 @@ const listenerFor = (networks: ReadonlyArray<Controller>, connection: HeldConnec
   },
 })
 
-/** A server writes replies, and nothing could answer on a standard stream. */
-const isOfClient = (socket: Socket): boolean =>
-  socket.readable && !Object(socket)["server"] && !socket.connecting && !ownSockets.has(socket)
-
 /** Replaces the method through which all writes of a socket reach its handle, one at a time. */
 const guardedWrite = (original: Function, self: unknown, args: Array<any>): unknown => {
   const [socket, networks] = [self as Socket, suspects()]
@@ -77,8 +75,7 @@ const guardedWrite = (original: Function, self: unknown, args: Array<any>): unkn
     guards.delete(socket)
     return Reflect.apply(original, socket, args)
   }
-  const [isList, chunk, encoding, done] = args
-  const bytes = isList ? Buffer.concat(chunk.map(bytesOf)) : bytesOf({ chunk, encoding })
+  const [bytes, done] = [bytesOfWrite(args), args.at(-1)]
   const ofSocket = guards.getOrInsertComputed(
     socket,
     () => HTTP_REQUEST.test(bytes.toString("latin1", 0, 6)) ? [] : [new RedisGuard(), new PostgresGuard()],
@@ -115,4 +112,6 @@ export const guardMarks = (network: Controller): void => {
   }
   if (!running.has(fixture)) fixture.cleanups.push(release.bind(undefined, fixture, refusals))
   running.set(fixture, network)
+  // The seed of a concurrent test looks like a request of the simulation that was running by then.
+  seeds.mayExist ||= running.size > 1
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { ProtocolError } from "../base/protocol-error.ts"
+import { isLogin } from "../control/refused-queries.ts"
 import { type Pool, type QueryResult, rowsOf } from "../postgres/driver.ts"
 import { isHarmless } from "../postgres/harmless.ts"
 import { identityOf, requireMark, requireMarkOfTarget } from "../postgres/mark.ts"
@@ -56,6 +57,11 @@ const requestsIn = (bytes: Buffer): ReadonlyArray<Request> => {
   if (framer.rest.length > 0) throw new ProtocolError()
   return requests
 }
+
+/** Whether a write is known to be for PostgreSQL, and to change no data. */
+export const sparesPostgres = (bytes: Buffer): boolean =>
+  isLogin(bytes) || (attempt(() => requestsIn(bytes))
+    ?.every(({ names, texts }) => names.length === 0 && texts.flatMap(statementsOf).every(isHarmless)) ?? false)
 
 /** The replies to these show where that of the next query starts. They succeed even in an aborted transaction. */
 const EMPTY_QUERIES = [message("Q", ""), message("Q", "")]

@@ -41,6 +41,23 @@ const MANAGES_CONNECTION = /^(?:[PS]?(?:UN)?SUBSCRIBE|MONITOR|RESET|(?:UN)?WATCH
 const usesDatabase = (command: Command): boolean =>
   nameOf(command) === "MULTI" || !(isKeyless(command) || MANAGES_CONNECTION.test(nameOf(command)))
 
+/** The commands that a write completes, unless it is of another protocol. */
+const commandsIn = (framer: Framer, bytes: Buffer): ReadonlyArray<Command> | undefined => {
+  try {
+    const values = framer.split(bytes)
+    if (values.every(Array.isArray)) return values.map((args) => ({ args }))
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error
+  }
+  return undefined
+}
+
+/** Whether a write is known to be for Redis, and to change no data. */
+export const sparesRedis = (bytes: Buffer): boolean => {
+  const framer = new Framer()
+  return startsCommand(bytes) && commandsIn(framer, bytes)?.some(usesDatabase) === false && framer.rest.length === 0
+}
+
 /** The name of a command that deletes from every database. */
 const flushOf = (command: Command): string | undefined => {
   const name = nameOf(command)
@@ -85,8 +102,11 @@ export class RedisGuard implements Guard {
   review(bytes: Buffer): ReturnType<Guard["review"]> {
     const isAligned = this.#framer.rest.length === 0
     if (isAligned && !startsCommand(bytes)) return undefined
-    const commands = this.#commandsIn(bytes)
-    if (commands === undefined) return undefined
+    const commands = commandsIn(this.#framer, bytes)
+    if (commands === undefined) {
+      this.#framer = new Framer()
+      return undefined
+    }
     const isWhole = isAligned && this.#framer.rest.length === 0
     if (isWhole && !commands.some((command) => this.#needsCheck(command))) return undefined
     return async (connection, listener) => {
@@ -97,17 +117,6 @@ export class RedisGuard implements Guard {
         connection.queue(encode(sent, "2"))
       }
     }
-  }
-
-  #commandsIn(bytes: Buffer): ReadonlyArray<Command> | undefined {
-    try {
-      const values = this.#framer.split(bytes)
-      if (values.every(Array.isArray)) return values.map((args) => ({ args }))
-    } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error
-    }
-    this.#framer = new Framer()
-    return undefined
   }
 
   #needsCheck(command: Command): boolean {

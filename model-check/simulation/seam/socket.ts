@@ -17,9 +17,15 @@ interface Sink {
   destroyed(): void
 }
 
-/** The bytes of a write. */
-export const bytesOf = ({ chunk, encoding }: Chunk): Buffer =>
-  typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk
+const bytesOf = ({ chunk, encoding }: Chunk): Buffer => typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk
+
+/** The bytes in the arguments of `_writeGeneric`, through which all writes of a real socket reach its handle. */
+export const bytesOfWrite = ([isList, chunk, encoding]: Array<any>): Buffer =>
+  isList ? Buffer.concat(chunk.map(bytesOf)) : bytesOf({ chunk, encoding })
+
+/** Whether a client of the user has a real socket. A server writes replies, and nothing answers on a standard stream. */
+export const isOfClient = (socket: Socket): boolean =>
+  socket.readable && !Object(socket)["server"] && !socket.connecting && !ownSockets.has(socket)
 
 /** Replaces the methods of a socket that would use its handle. */
 export class MemorySocket {

@@ -5,6 +5,7 @@
  */
 import { createClient } from "@redis/client"
 import { execFile } from "node:child_process"
+import { once } from "node:events"
 import { promisify } from "node:util"
 import { Client } from "pg"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
@@ -15,6 +16,7 @@ import { LIMITS } from "./database.ts"
 import { outcomeInTurn } from "./searching-program.ts"
 
 const used = new AsyncDisposableStack()
+const SIMULATION = import.meta.resolve("../../../model-check/simulation/index.ts")
 /** For each product, a database that another program has reset, and one that only this program uses. */
 const urls: Record<string, { readonly shared: string; readonly own: string }> = {}
 
@@ -39,7 +41,7 @@ beforeAll(async () => {
   const admin = used.adopt(new Client(`${postgres}/postgres`), (client) => client.end())
   await admin.connect()
   for (const text of ["create database own", "comment on database own is 'disposable'"]) await admin.query(text)
-  const program = `import { simulate } from "${import.meta.resolve("../../../model-check/simulation/index.ts")}"
+  const program = `import { simulate } from "${SIMULATION}"
     await simulate((world) => {
       for (const url of process.argv.slice(1)) world.server(url, { reset: true })
       world.process("a", () => {})
@@ -65,3 +67,45 @@ describe.each(["PostgreSQL", "Redis"])("after the search of another program on %
     expect([await search(), await search()]).toEqual(["holds", "holds"])
   })
 })
+
+/** A test file that runs `before`, then lets this one reset both databases, and then searches. */
+const outcomesOfFile = async (before: string): Promise<string> => {
+  const shared = Object.values(urls).map(({ shared: url }) => url)
+  const program = `import { createClient } from "@redis/client"
+    import { execFileSync } from "node:child_process"
+    import { once } from "node:events"
+    import pg from "pg"
+    import { simulate } from "${SIMULATION}"
+    const [sqlUrl, redisUrl] = process.argv.slice(1)
+    const [sql, redis] = [await new pg.Client(sqlUrl).connect(), await createClient({ url: redisUrl }).connect()]
+    await ${before}
+    console.log("ready")
+    await once(process.stdin.resume(), "end")
+    for (const [url, reset] of [[sqlUrl, true], [redisUrl, true], [sqlUrl, false], [redisUrl, false]]) {
+      const isSql = url === sqlUrl
+      const result = simulate(async (world) => {
+        world.server(url, { reset })
+        await (isSql ? sql.query("create temp table seed (); drop table seed") : redis.set("stock", "1"))
+        world.process("a", () => (isSql ? new pg.Client(url) : createClient({ url })).connect()
+          .then((client) => isSql ? client.query("select 1") : client.get("stock")))
+      }, ${JSON.stringify(LIMITS)})
+      console.log(await result.then(({ verdict }) => verdict, ({ message }) => message.split(" ", 1)[0]))
+    }
+    process.exit()`
+  const file = promisify(execFile)(process.execPath, ["--input-type=module", "-e", program, ...shared], {
+    cwd: import.meta.dirname,
+  })
+  await Promise.race([once(file.child.stdout!, "data"), file])
+  for (const url of shared) await outcomeInTurn(simulate(reading(url, true), LIMITS))
+  file.child.stdin!.end()
+  return (await file).stdout.trim().split("\n").slice(1).join()
+}
+
+it("a file that seeds only in its setups passes wherever searches take turns", async () => {
+  expect(await outcomesOfFile(`Promise.all([sql.query("select 1"), redis.ping()])`)).toBe("holds,holds,holds,Another")
+})
+
+it.each([`redis.set("stock", "1")`, `execFileSync(process.execPath, ["--version"])`])(
+  "a file that may have seeded with %s does not pass",
+  async (seed) => expect(await outcomesOfFile(seed)).toBe("Another,Another,Another,Another"),
+)
