@@ -261,9 +261,9 @@ describe("a recorded history", () => {
   it.each(["world.record", "assertConsistent"])("needs a read in some execution, but not in each: %s", async (way) => {
     const scenario = (isReading: boolean): Scenario => (world) => {
       const history = new HistoryRecorder<any, any>()
-      const call = way === "world.record"
+      const call: (operation: any, perform: () => Promise<any>) => Promise<unknown> = way === "world.record"
         ? world.record(sharedCounter())
-        : (operation: any, perform: () => Promise<any>) => history.run(operation._tag, operation, perform)
+        : (operation, perform) => history.run(operation._tag, operation, perform)
       let count = 0
       const store = world.remote("store", { add: async () => void count++, get: async () => count })
       world.process("a", () => call({ _tag: "Add", amount: 1 }, () => store.add().then(() => ({ _tag: "AddOk" }))))
