@@ -110,6 +110,16 @@ describe("an unmarked database is rejected", () => {
     }))
   })
 
+  it("without another execution, which could find the client still busy with the refused request", async () => {
+    let executions = 0
+    await assertRefused(simulate((world) => {
+      executions++
+      const db = world.remote<Pick<Client, "query">>("db", dev, { methods: ["query"] })
+      world.process("a", () => db.query(CLEAR))
+    }, LIMITS))
+    expect(executions).toBe(1)
+  })
+
   it("in a replay", async () => {
     const failing = (database: string): Scenario => (world) => {
       world.server(urlOf(database))
