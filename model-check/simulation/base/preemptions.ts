@@ -18,8 +18,9 @@ export interface Preemptions {
   /** The executions in which fibers could be preempted. The result's own count includes them. */
   readonly executions: number
   /**
-   * All schedules with at most this many deviations have passed, where a preemption within Effect's own code counts as
-   * two. Under `isolated`, only a fiber's own process overtakes it there. Absent if no such bound was completed.
+   * All schedules with at most this many deviations have passed. In a schedule with several, a preemption counts as two
+   * before Effect's own code, or before a callback that builds no Effect, such as that of `Stream.map`. Under `isolated`,
+   * only a fiber's own process overtakes it there. Absent if no such bound was completed.
    */
   readonly bound?: number
   /** The same bound for the schedules of Effect's own scheduler. Absent if none was completed. */

@@ -29,8 +29,8 @@ const startOf = ({ fixture: { timeline } }: Session): Pick<SimulationResult, "st
 const boundsOf = ({ bound, preemptions }: Progress): Pick<SimulationResult, "bound" | "preemptions"> => {
   if (bound === undefined) return preemptions ? { preemptions } : {}
   if (preemptions === undefined) return { bound }
-  // Each deviation of a schedule may be one that counts as two there.
-  const covered = Math.min(bound, Math.floor((preemptions.bound ?? 0) / 2))
+  // Each of several deviations may be one that counts as two there.
+  const covered = Math.min(bound, preemptions.bound === 1 ? 1 : Math.floor((preemptions.bound ?? 0) / 2))
   return { bound: covered, preemptions: { ...preemptions, schedulerBound: bound } }
 }
 

@@ -42,15 +42,15 @@ const UNKNOWN_EFFECT = "The search does not know the internals of this release o
 
 const FEWER_FIBERS = "Fewer items or fibers need far fewer executions."
 
+const SURCHARGE = "where a preemption counts as two before Effect's own code or a callback that builds no Effect"
+
 const preemptionLines = ({ result: { preemptions } }: Findings): Lines => {
   if (preemptions === undefined) return []
   const { bound, executions } = preemptions
   const tried = `Fibers could also be preempted in ${executions.toLocaleString("en-US")} of the executions`
-  if (!bound) return [`${tried}, which is too few to try each single preemption. ${FEWER_FIBERS}`]
-  return [
-    `${tried}. These cover all schedules with at most ${counted(bound, "deviation")}, ` +
-    "where a preemption within Effect's own code counts as two.",
-  ]
+  if (!bound) return [`${tried}, which may not cover each single preemption. ${FEWER_FIBERS}`]
+  const covered = `${tried}. These cover all schedules with at most ${counted(bound, "deviation")}`
+  return [bound === 1 ? `${covered}.` : `${covered}, ${SURCHARGE}.`]
 }
 
 const headline = (findings: Findings): string => {

@@ -51,6 +51,12 @@ describe("the verdict", () => {
     expect([executions, preemptions?.executions]).toEqual([maxExecutions, maxExecutions - 1])
   })
 
+  it("claims no bound while single preemptions within Effect's own code remain", async () => {
+    const { bound, preemptions, report } = await simulate(counting(3, 1), { maxExecutions: 60 })
+    expect([bound, preemptions?.bound]).toEqual([0, 0])
+    expect(report).toContain("may not cover each single preemption")
+  })
+
   it("counts every preemption once under maxDeviations", async () => {
     const result = await simulate(counting(2, 1), { maxDeviations: 1 })
     expect(result).toMatchObject({ verdict: "incomplete", bound: 1 })
@@ -96,6 +102,17 @@ describe("the search", () => {
       return () => count === 2
     }
     expect(await isFound(scenario, { maxExecutions: 200 })).toBe(true)
+  })
+
+  slow("tries each single preemption between such callbacks, even after its budget is spent", async () => {
+    const scenario: Scenario = (world) => {
+      let count = 0
+      const add = Effect.map(padding, () => count).pipe(Effect.withSpan("read"), Effect.map((read) => count = read + 1))
+      const work = Effect.andThen(Effect.replicateEffect(padding, 55), add)
+      world.process("a", Effect.all([work, work], { concurrency: 2 }))
+      return () => count === 2
+    }
+    expect(await isFound(scenario, {})).toBe(true)
   })
 
   it("finds a race that needs two preemptions between the callbacks of streams", async () => {
