@@ -81,10 +81,11 @@ export class PreemptionOrder {
     return (choices, execution) => {
       const index = strategy(choices, execution)
       const { operations, step } = execution
+      if (operations === undefined) return index
       const isNeeded = choices.length > 1 && (index !== 0 || step > lastStepOf(schedule))
       const fork = forks[step] = isNeeded ? forkOf(choices, execution) : undefined
       // A value of `world.choose` is taken in the middle of a step.
-      if (choices[0].action !== "choose") operations!.onUserCode = fork && (() => fork.hasUserCode = true)
+      if (choices[0].action !== "choose") operations.onUserCode = fork && (() => fork.hasUserCode = true)
       return index
     }
   }
