@@ -54,9 +54,9 @@ const converges = (subject: Subject, history: ReadonlyArray<RecordedOperation<an
   const ordered = history.toSorted((one, other) => one.invoked - other.invoked)
   const [queries, updates] = [true, false].map((is) => ordered.filter(({ operation }) => isQuery?.(operation) === is))
   if (subject.name === "growOnlySet") {
-    const added = updates.flatMap(({ operation, outcome }) => outcome._tag === "Failed" ? [] : [operation.value])
+    const added = new Set(updates.filter(({ outcome }) => outcome._tag !== "Failed").map((one) => one.operation.value))
     const reads = queries.map(({ outcome }): Array<unknown> => Object(outcome).result?.values ?? [])
-    if (reads.some((values) => values.some((one, at) => !added.includes(one) || values.indexOf(one) < at))) return false
+    if (reads.some((values) => values.some((one, at) => !added.has(one) || values.indexOf(one) < at))) return false
   }
   const late = queries.filter(({ invoked }) =>
     updates.every((update) => update.outcome._tag !== "Unknown" || update.invoked < invoked)
