@@ -6,13 +6,14 @@
  * refutes.
  *
  * To bound its memory, it forgets the witness up to an *anchor*: an operation whose result shows the state. From then on, a
- * violation must show in the operations after that anchor, whatever those around it did, or else there is no verdict.
+ * violation must show in the results after that anchor, on whichever side of it the overlapping updates took effect, or else
+ * there is no verdict.
  *
  * @module
  */
 import { isBuiltIn } from "../../../src/history/built-in.ts"
 import { operationSchemasOf, withOperationSchemas } from "../../../src/history/operation-schemas.ts"
-import { registersOf, withRegisters } from "../../../src/history/registers.ts"
+import { type Registers, registersOf, withRegisters } from "../../../src/history/registers.ts"
 import type { SequentialObject } from "../../../src/history/sequential-object.ts"
 import { nextStates } from "../../../src/history/transitions.ts"
 import { criterionOf, type JudgedObject } from "./consistency.ts"
@@ -54,6 +55,27 @@ const startingIn = (object: Specification, initial: unknown): Specification => {
   return withRegisters({ ...registers, initial: valueOf }, copy)
 }
 
+/** The same operation at the same times, as another update whose result says nothing. */
+const retagged = (one: RecordedOperation<any, any>, _tag: string, fields?: object): RecordedOperation<any, any> => ({
+  ...one,
+  operation: { ...one.operation, ...fields, _tag },
+  outcome: one.outcome._tag === "Ok" ? { ...one.outcome, result: { _tag: `${_tag}Ok` } } : one.outcome,
+})
+
+/** An operation on a register, in a form that leaves the same value but does not depend on the previous one. */
+const blindly = ({ compareAndSet, read, write }: Registers, one: RecordedOperation<any, any>): Operations => {
+  const { value, written } = Object(answerOf(one)?.result)
+  if (one.operation._tag === read) return [retagged(one, write, { value })]
+  if (one.operation._tag !== compareAndSet || !isCompleted(one)) return [one]
+  return written ? [retagged(one, write)] : []
+}
+
+/** What an operation adds to a counter. */
+const amountOf = (operation: any): number => operation._tag === "Read" ? 0 : operation.amount
+
+/** A number's absolute value, or `Infinity` if a sum with it may be rounded. */
+const magnitudeOf = (number: unknown): number => Number.isInteger(number) ? Math.abs(number as number) : Infinity
+
 /** An operation, whose outcome is `Unknown` until it returns. */
 interface Call extends RecordedOperation<any, any> {
   outcome: OperationOutcome<any>
@@ -83,6 +105,8 @@ export class RunningWitness {
   /** The last operation that was forgotten, and the earlier ones that may really have followed it. */
   #forgotten: { readonly anchor: Call; readonly unsettled: ReadonlyArray<Call> } | undefined
   #forgetAt = KEPT
+  /** Of a counter: a bound on every sum of its initial value and its amounts. */
+  #magnitude: number
   #time = 0
 
   /** @param maxLength - beyond this length, the witness is cut even where that may cost a later verdict. */
@@ -90,6 +114,7 @@ export class RunningWitness {
     this.#object = object
     this.#state = initial
     this.#maxLength = maxLength
+    this.#magnitude = magnitudeOf(initial)
   }
 
   /** @returns whether the history is still linearizable; `undefined` if that cannot be decided. */
@@ -99,6 +124,7 @@ export class RunningWitness {
       // The times order the operations of a process too, since no two are equal.
       const call: Call = { process: `${id}`, operation, invoked: at, outcome: { _tag: "Unknown" }, before: undefined }
       this.#running.set(id, call)
+      this.#magnitude += magnitudeOf(amountOf(operation))
       if (!this.#isQuery(call)) this.#unused.running.add(call)
       return true
     }
@@ -204,16 +230,27 @@ export class RunningWitness {
     ]
   }
 
-  /** False if the results that follow the anchor conflict, whether or not the operations that overlap it came first. */
+  /** False if the results from the anchor on conflict, whatever the order of the forgotten operations was. */
   #refuteAfterAnchor(call: Call): false | undefined {
     const { anchor, unsettled } = this.#forgotten!
-    const relaxed = [...unsettled.filter((one) => one !== call), ...this.#segmentFrom(0, call)].flatMap(
-      (one): Operations => {
-        if (one.outcome._tag === "Failed" || completedAt(one) < anchor.invoked) return []
-        return [one.invoked > completedAt(anchor) ? one : { ...one, outcome: { _tag: "Unknown" } }]
-      },
-    )
-    return this.#verdictOn(relaxed, this.#stateAt(0), Infinity).verdict === "inconsistent" ? false : undefined
+    const others = [...unsettled.filter((one) => one !== call), ...this.#segmentFrom(0, call)]
+      .filter(({ outcome }) => outcome._tag !== "Failed")
+    const later = others.filter(({ invoked }) => invoked > completedAt(anchor))
+    const overlapping = others.filter((one) => one.invoked < completedAt(anchor) && !this.#isQuery(one))
+    const refutes = (earlier: Operations, state: unknown): false | undefined =>
+      this.#verdictOn([...earlier, ...later], state, Infinity).verdict === "inconsistent" ? false : undefined
+    // The overlapping updates keep their times where possible. Otherwise each could explain a wrong result much later.
+    const registers = registersOf(this.#object)
+    if (registers !== undefined) {
+      return refutes([anchor, ...overlapping].flatMap((one) => blindly(registers, one)), this.#object.initial)
+    }
+    const count = this.#stateAt(0) as number
+    if (!Number.isSafeInteger(this.#magnitude)) {
+      return refutes(overlapping.map((one) => ({ ...one, outcome: { _tag: "Unknown" } })), count)
+    }
+    // Exact additions commute, so only the sum of the forgotten ones matters.
+    const start = [anchor, ...unsettled].reduce((sum, { operation }) => sum - amountOf(operation), count)
+    return refutes([anchor, ...overlapping.map((one) => retagged(one, "Add"))], start)
   }
 
   /** @param patience - how often the deciders may ask whether they have time. */
@@ -246,7 +283,7 @@ export class RunningWitness {
     const until = mustCut ? Infinity : this.#running.values().next().value?.invoked ?? Infinity
     const last = (showsState: (one: Call) => boolean): number =>
       order.findLastIndex((one, at) => at < end && completedAt(one) < until && showsState(one))
-    // A write is the better anchor. The text that a read shows might also come from the updates that overlap it.
+    // A write is the better anchor. A read stands in for one, but then a value may seem to be written twice.
     const write = last(({ operation }) => this.#object.overwrites?.(operation) === true)
     const index = write >= 0 ? write : last((one) => this.#isQuery(one) || countAfter(one) !== undefined)
     if (index >= 0) {

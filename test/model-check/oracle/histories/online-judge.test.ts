@@ -2,12 +2,14 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { hasAnchors, RunningWitness } from "../../../../model-check/oracle/histories/running-witness.ts"
 import {
+  compareAndSetRegister,
   type HistoryEvent,
   judge,
   mutex,
   OnlineJudge,
   operationsOf,
   type RecordedOperation,
+  sharedCounter,
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
 import { workloadEvents, WORKLOADS } from "../../../bench/growth-workloads.ts"
@@ -58,6 +60,57 @@ describe("a running witness", () => {
       return failed < 0 || verdictBefore(failed + 1) === "inconsistent"
     })
     await fc.assert(property, reaching(60, { consistent: 5, inconsistent: 5 }, () => seen))
+  })
+
+  /** An operation with the fields of its result. One without a result times out. */
+  type Call = readonly [operation: { readonly _tag: string; readonly [field: string]: unknown }, result?: object]
+
+  /** The verdict on some rounds, in each of which all calls overlap. */
+  const verdictOn = (object: Lagging["object"], rounds: ReadonlyArray<ReadonlyArray<Call>>, maxLength = Infinity) => {
+    const witness = new RunningWitness(object, object.initial, maxLength)
+    return rounds.flatMap((calls) => [
+      ...calls.map(([operation], id) => ({ _tag: "Invoked", id, operation, result: undefined } as const)),
+      ...calls.map(([operation, fields], id) =>
+        ({
+          _tag: fields ? "Ok" : "Unknown",
+          id,
+          operation,
+          result: { _tag: `${operation._tag}Ok`, ...fields },
+        }) as const
+      ),
+    ]).reduce<boolean | undefined>((holds, event) => holds && witness.take(event), true)
+  }
+  const read = (value: number): Call => [{ _tag: "Read" }, { value }]
+  const write = (value: number): Call => [{ _tag: "Write", value }, {}]
+  const swap = (expected: number, value: number): Call => [
+    { _tag: "CompareAndSet", expected, value },
+    { written: true },
+  ]
+  const repeated = <A>(length: number, round: (index: number) => A) => Array.from({ length }, (_, at) => round(at))
+
+  it("reports a duplicated addition after it has forgotten the start", () => {
+    const rounds = repeated(2_100, (at): ReadonlyArray<Call> => [[{ _tag: "Add", amount: 1 }, {}], read(at + 1)])
+    expect(verdictOn(sharedCounter(), [...rounds, [read(2_101)]])).toBe(false)
+  })
+
+  it.each([
+    { updates: "writes", round: [write(1), write(2)] },
+    { updates: "compare-and-sets", round: [swap(0, 1), swap(1, 0), read(0)] },
+  ])("reports a stale read after it has forgotten overlapping $updates", ({ round }) => {
+    const rounds = repeated(4_200 / round.length, () => round)
+    expect(verdictOn(compareAndSetRegister(0), [...rounds, [write(0)], [read(1)]])).toBe(false)
+  })
+
+  it("gives no verdict on a correct history if it has forgotten a wrong guess", () => {
+    const lost = [1, 2, 3, 4].map((amount): Call => [{ _tag: "Add", amount }])
+    const counts = [6, 7].map((last) =>
+      verdictOn(sharedCounter(), [lost, ...repeated(4_200, () => [read(5)]), [read(last)]], 100)
+    )
+    const isOther: Call = [{ _tag: "CompareAndSet", expected: 0, value: 0 }, { written: false }]
+    const values = [1, 2].map((last) =>
+      verdictOn(compareAndSetRegister(0), [[write(1), write(2)], ...repeated(4_200, () => [isOther]), [read(last)]])
+    )
+    expect([counts.toSorted(), values.toSorted()]).toEqual([[true, undefined], [true, undefined]])
   })
 
   it.each([
