@@ -168,6 +168,8 @@ const verdictBy = (decider: Decider, object: JudgedObject, history: Operations, 
       atLimit: (reached) => ({ verdict: "unknown", reached }),
       linearize: () => judge(object, history),
       few: 0,
+      // The search for the longest order would correct a wrong refutation of so short a history.
+      isExplained: false,
     },
     criterionOf(object, happened, consistency, 0),
     happened,
@@ -231,6 +233,9 @@ const agreesWith =
     }
   }
 
+const naiveFor = (consistency: Consistency) => (object: JudgedObject, history: Operations) =>
+  bruteForce({ name: "", object, operations: [], results: [] }, history, { consistency })
+
 const both = (name: string) => [`${name} confirms`, `${name} refutes`]
 const IN_TIME = [...both("versionsInTime"), "counterBounds refutes"]
 const IN_PROGRAM_ORDER = [
@@ -250,10 +255,8 @@ describe.each([1, ...longRows([60])])("with %i times the runs", (times) => {
     ["read-your-writes", 5, IN_TIME],
   ])("each decider agrees with brute force: %s", async (consistency, count, cases) => {
     const seen = {}
-    const naive = (object: JudgedObject, history: Operations) =>
-      bruteForce({ name: "", object, operations: [], results: [] }, history, { consistency })
     await fc.assert(
-      fc.property(histories(count), agreesWith(naive, consistency, seen)),
+      fc.property(histories(count), agreesWith(naiveFor(consistency), consistency, seen)),
       reaching(300 * times, sameCount(cases, 1), () => seen),
     )
   }, 900_000)
@@ -273,4 +276,77 @@ describe.each([1, ...longRows([60])])("with %i times the runs", (times) => {
     },
     900_000,
   )
+})
+
+it("orders the versions of several keys although the times mislead its guesses", () => {
+  const { object, operationOf } = store(4, ["Get", "Put"], (_, index) => index)
+  for (let seed = 1; seed <= 100; seed++) {
+    // The clients run one after another, which leaves the history sequentially consistent.
+    const history = laggingHistory({
+      object: object as Lagging["object"],
+      operationOf,
+      count: 60,
+      clients: 8,
+      lag: 0,
+      seed,
+    })
+      .toSorted((one, other) => one.process.localeCompare(other.process))
+      .map((one, at) => ({ ...one, invoked: 2 * at, outcome: { ...one.outcome, at: 2 * at + 1 } }))
+    expect(verdictBy(PLAN["versionsInProgramOrder"], object, history, "sequential").verdict).toBe("consistent")
+  }
+})
+
+/** An operation of a process of its own, between two times, with the fields of its result. */
+type Call = readonly [invoked: number, at: number, operation: { readonly _tag: string }, result?: object]
+
+const on = (_tag: string, value?: unknown) => ({ _tag, key: "k", ...value !== undefined && { value } })
+const add = (value: number) => ({ _tag: "Add", value })
+const transfer = { _tag: "Transfer", from: "a", to: "b", amount: 0.1 }
+
+it.each<[title: string, object: JudgedObject, calls: ReadonlyArray<Call>]>([
+  ["a text can be split into appends in two ways", keyValueStore(), [
+    [0, 1, on("Append", "ab")],
+    [2, 3, on("Get"), { value: "ab" }],
+    [4, 5, on("Append", "a")],
+    [6, 7, on("Append", "b")],
+  ]],
+  ["two reads continue a text differently", keyValueStore(), [
+    ...["x", "y", "z"].map((value): Call => [0, 9, on("Append", value)]),
+    ...["xy", "xz"].map((value): Call => [0, 9, on("Get"), { value }]),
+  ]],
+  ["a text has one append twice", keyValueStore(), [[0, 1, on("Append", "x")], [2, 3, on("Get"), { value: "xx" }]]],
+  ["a number is read as a text", keyValueStore(), [
+    [0, 1, on("Put", 1)],
+    [2, 3, on("Get"), { value: "1" }],
+    [4, 5, on("Append", "x")],
+  ]],
+  ["a repeated value returns just as another write starts", keyValueStore(), [
+    [0, 1, on("Put", "a")],
+    [1, 2, on("Put", "b")],
+    [3, 4, on("Get"), { value: "a" }],
+    [5, 6, on("Put", "a")],
+    [7, 8, on("Append", "x")],
+  ]],
+  ["a read returns just as its write starts", keyValueStore(), [
+    [0, 1, on("Get"), { value: "a" }],
+    [1, 2, on("Put", "a")],
+  ]],
+  ["neither of two reads of a set contains the other", growOnlySet(), [
+    ...[1, 2, 3].map((value): Call => [0, 9, add(value)]),
+    ...[[1], [2, 3]].map((values): Call => [0, 9, { _tag: "Read" }, { values }]),
+  ]],
+  ["rounding changes the total of a bank", bank({ a: 0.7, b: 0.2 }), [
+    [0, 1, transfer, { moved: true }],
+    [2, 3, { _tag: "Balances" }, { balances: { a: 0.7 - 0.1, b: 0.2 + 0.1 } }],
+  ]],
+])("each decider agrees with brute force if %s", (_, object, calls) => {
+  const history = calls.map(([invoked, at, operation, fields], index): Operations[number] => ({
+    process: `p${index}`,
+    operation,
+    invoked,
+    outcome: { _tag: "Ok", at, result: { _tag: `${operation._tag}Ok`, ...fields } },
+  }))
+  for (const consistency of ["linearizable", "sequential"] as const) {
+    agreesWith(naiveFor(consistency), consistency, {})({ history, object })
+  }
 })
