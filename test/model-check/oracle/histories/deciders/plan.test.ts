@@ -279,14 +279,14 @@ describe.each([1, ...longRows([60])])("with %i times the runs", (times) => {
 })
 
 it("orders the versions of several keys although the times mislead its guesses", () => {
-  const { object, operationOf } = store(4, ["Get", "Put"], (_, index) => index)
-  for (let seed = 1; seed <= 100; seed++) {
+  const { object, operationOf } = store(8, ["Get", "Put"], (_, index) => index)
+  for (let seed = 1; seed <= 20; seed++) {
     // The clients run one after another, which leaves the history sequentially consistent.
     const history = laggingHistory({
       object: object as Lagging["object"],
       operationOf,
-      count: 60,
-      clients: 8,
+      count: 200,
+      clients: 20,
       lag: 0,
       seed,
     })
@@ -347,6 +347,8 @@ it.each<[title: string, object: JudgedObject, calls: ReadonlyArray<Call>]>([
     outcome: { _tag: "Ok", at, result: { _tag: `${operation._tag}Ok`, ...fields } },
   }))
   for (const consistency of ["linearizable", "sequential"] as const) {
-    agreesWith(naiveFor(consistency), consistency, {})({ history, object })
+    const seen = {}
+    agreesWith(naiveFor(consistency), consistency, seen)({ history, object })
+    expect(seen).not.toEqual({})
   }
 })
