@@ -9,7 +9,7 @@ import assert from "node:assert"
 import { once } from "node:events"
 import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
-import { Client, type Pool } from "pg"
+import { Client, DatabaseError, type Pool } from "pg"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { type Scenario, type ServerOptions, simulate } from "../../../../model-check/simulation/index.ts"
 import { LIMITS } from "../../postgres/database.ts"
@@ -73,19 +73,20 @@ describe("an orderly close", () => {
   })
 
   it.each(["server", "postgres"] as const)(
-    "reports 57P01 only if the statement has not run, with world.%s",
+    "reports 57P01 as a DatabaseError, and only if the statement has not run, with world.%s",
     async (way) => {
       const [seen, pool] = [new Set<string>(), newPool()]
+      const describeError = (error: Error): string => error instanceof DatabaseError ? error.code! : error.message
       onTestFinished(() => pool.end())
       await simulate(async (world) => {
         await reset()
         if (way === "server") world.server(real.postgresUrl)
         const db: Pool = way === "server" ? newPool() : world.postgres(pool)
         let outcome = ""
-        world.process("a", () => increment(db).then(String, codeOf).then((text) => outcome = text))
+        world.process("a", () => increment(db).then(String, describeError).then((text) => outcome = text))
         return async () => void seen.add(`${outcome}: ${await count()}`)
       }, { ...LIMITS, ...LOST })
-      expect([...seen].filter((one) => !/^(?:ECONN|1:)/.test(one)).toSorted())
+      expect([...seen].filter((one) => !/a simulated fault|^1:/.test(one)).toSorted())
         .toEqual(["57P01: 0", "Connection terminated unexpectedly: 1"])
     },
   )
