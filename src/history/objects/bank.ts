@@ -4,7 +4,6 @@
  * @module
  */
 import { Schema } from "effect"
-import { validateFlags } from "../../model/validation/flags.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
@@ -71,7 +70,7 @@ export const bank = (
   initial: Balances,
   options: { readonly overdrafts?: boolean } = {},
 ): SequentialObject<Balances, BankOperation, BankResult> => {
-  validateFlags(knownOptions("bank", options, ["overdrafts"]), ["overdrafts"])
+  knownOptions("bank", options, ["overdrafts"])
   const { overdrafts = false } = options
   return withOperationSchemas(
     { operations: BankOperation.cases, results: BankResult.cases },
