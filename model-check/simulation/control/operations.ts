@@ -8,12 +8,12 @@
  *
  * @module
  */
-import { Effect, Fiber } from "effect"
+import { Fiber } from "effect"
 import { type Actor, currentActor, type Environment, type FiberTask } from "../base/actor.ts"
 import { mix, mixText } from "../base/hash.ts"
 import { callSites, captureStack, isProjectSite, lineIn, packageAt, type SourceLine } from "../base/source-place.ts"
 import type { Trace } from "../reporting/trace.ts"
-import { type AnyFiber, isObserved, observePrimitives, type PrimitiveObserver } from "./primitives.ts"
+import { type AnyFiber, isObserved, isSuspend, observePrimitives, type PrimitiveObserver } from "./primitives.ts"
 
 /** A position in the user's code. */
 interface Origin {
@@ -43,8 +43,8 @@ const FRAMES = { built: 18, yields: 7 }
 /** A fiber that spins until `maxSteps` has millions of operations, whose stacks would take minutes. */
 const MAX_TRACED_OPERATIONS = 100_000
 
-/** Each `Effect.gen` and `Effect.fn` starts with such an operation, which does none of its work yet. */
-const SUSPEND: unknown = Object.getPrototypeOf(Effect.suspend(() => Effect.void))
+/** The fibers of one process that a deadlock lists. */
+const MAX_BLOCKED = 8
 
 const UNKNOWN: Origin = { hash: 0 }
 
@@ -88,6 +88,8 @@ export class Operations implements PrimitiveObserver {
   readonly #fibers = new WeakMap<AnyFiber, Whereabouts>()
   /** The numbers of the fibers that the trace mentions. Effect's ids differ between executions. */
   readonly #numbers = new Map<AnyFiber, number>()
+  /** In a traced execution, the actor of each fiber that has reached a line. */
+  readonly #actors = new Map<AnyFiber, Actor>()
   /** By the hash of a position in the project, since a stack is slow to format and to parse. */
   readonly #lines = new Map<number, SourceLine | undefined>()
   #traced = 0
@@ -109,7 +111,7 @@ export class Operations implements PrimitiveObserver {
 
   evaluates(primitive: object, fiber: AnyFiber): void {
     const origin = origins.get(primitive)
-    if (origin !== null) this.#ran(fiber, origin ?? UNKNOWN, Object.getPrototypeOf(primitive) !== SUSPEND)
+    if (origin !== null) this.#ran(fiber, origin ?? UNKNOWN, !isSuspend(primitive))
     if (this.#trace === undefined) return
     this.#latest = { fiber, step: this.#environment.step }
     if (++this.#traced < MAX_TRACED_OPERATIONS) return
@@ -164,6 +166,17 @@ export class Operations implements PrimitiveObserver {
     this.#trace.note(actor, `${this.#nameOf(actor, fiber)} is PREEMPTED ${when}`, "preemption")
   }
 
+  /** Says where each unfinished fiber of an actor waits. */
+  blockedIn(actor: Actor): ReadonlyArray<string> {
+    // The lines are out of date once the execution is no longer followed.
+    if (logs.get(this.#environment) !== this) return []
+    const blocked = [...this.#actors.keys()].filter((fiber) => this.#actors.get(fiber) === actor && !fiber.pollUnsafe())
+    const lines = blocked.slice(0, MAX_BLOCKED).map((fiber) =>
+      `${this.#nameOf(actor, fiber)} waits at ${placeOf(this.#whereabouts(fiber).reached!)}`
+    )
+    return blocked.length > MAX_BLOCKED ? [...lines, `and ${blocked.length - MAX_BLOCKED} more`] : lines
+  }
+
   #whereabouts(fiber: AnyFiber): Whereabouts {
     return this.#fibers.getOrInsertComputed(fiber, () => ({ position: 0, steps: 0 }))
   }
@@ -185,12 +198,13 @@ export class Operations implements PrimitiveObserver {
     whereabouts.position = hash
     whereabouts.steps = 0
     if (line === undefined) return
+    const actor = currentActor()!
+    this.#actors.set(fiber, actor)
     whereabouts.reached = line
     if (!isFinished) return
     whereabouts.finished = line
     whereabouts.isPreempted = false
     if (fiber.cache.span?._tag === "Span") whereabouts.span = fiber.cache.span.name
-    const actor = currentActor()!
     this.#trace?.fiberRan(actor, fiber, () => this.#nameOf(actor, fiber), line)
   }
 

@@ -9,10 +9,19 @@
  * @module
  */
 import { Deferred, Effect, Fiber, Queue, Ref } from "effect"
+import { outside } from "../base/actor.ts"
 import { Interception } from "./interception.ts"
 
 /** A fiber of Effect, whatever its result. */
 export type AnyFiber = Fiber.Fiber<unknown, unknown>
+
+/** The modules of a copy of Effect from which the hooks take their samples. */
+interface EffectModules {
+  readonly Deferred: typeof Deferred
+  readonly Effect: typeof Effect
+  readonly Queue: typeof Queue
+  readonly Ref: typeof Ref
+}
 
 /** Receives what Effect does. Each method runs inside the operation that it reports. */
 export interface PrimitiveObserver {
@@ -28,7 +37,7 @@ export interface PrimitiveObserver {
 const EVALUATE = "~effect/Effect/evaluate"
 
 /** One operation of each kind that runs a callback, or uses shared state. Combinators only push continuations. */
-const samples = (): ReadonlyArray<Effect.Effect<unknown>> => {
+const samples = ({ Deferred, Effect, Queue, Ref }: EffectModules): ReadonlyArray<Effect.Effect<unknown>> => {
   const ref = Ref.makeUnsafe(0)
   const queue = Effect.runSync(Queue.unbounded<number>())
   Queue.offerUnsafe(queue, 0)
@@ -44,14 +53,17 @@ const samples = (): ReadonlyArray<Effect.Effect<unknown>> => {
   ]
 }
 
-const hooks = new Interception()
+const sharedHooks = new Interception()
 
 let observer: () => PrimitiveObserver | undefined
 
-/** The prototype of the fibers whose operations are observed. It is `null` if the hooks do not work. */
-let observedFibers: object | null | undefined
+/** Whether the hooks work in the copy of Effect that Touchstone imports, once that has been tried. */
+let areInstalled: boolean | undefined
 
-const hookConstruction = (prototype: object, argument: PropertyKey): void =>
+/** The prototypes of the fibers whose operations are observed, and of `Effect.suspend`, in each copy of Effect. */
+const prototypes = { fibers: new WeakSet<object>(), suspend: new WeakSet<object>() }
+
+const hookConstruction = (hooks: Interception, prototype: object, argument: PropertyKey): void =>
   hooks.redefine(prototype, argument, {
     set(this: object, value: unknown) {
       Object.defineProperty(this, argument, { value, writable: true, enumerable: true, configurable: true })
@@ -59,7 +71,7 @@ const hookConstruction = (prototype: object, argument: PropertyKey): void =>
     },
   })
 
-const hookEvaluation = (prototype: any): void => {
+const hookEvaluation = (hooks: Interception, prototype: any): void => {
   const evaluate = prototype[EVALUATE]
   hooks.replace(prototype, EVALUATE, function(this: object, fiber: AnyFiber) {
     observer()?.evaluates(this, fiber)
@@ -67,7 +79,7 @@ const hookEvaluation = (prototype: any): void => {
   })
 }
 
-const hookIterator = (prototype: any): void => {
+const hookIterator = (hooks: Interception, prototype: any): void => {
   const { next } = prototype
   hooks.replace(prototype, "next", function(this: unknown, value: unknown) {
     const result = next.call(this, value)
@@ -77,7 +89,7 @@ const hookIterator = (prototype: any): void => {
 }
 
 /** The constructor of a fiber sets its first context, while its parent is still the current fiber. */
-const hookFiber = (prototype: any): void => {
+const hookFiber = (hooks: Interception, prototype: any, { Effect }: EffectModules): void => {
   const { setContext, yieldNow } = prototype
   const flatMap: unknown = Object.getPrototypeOf(Effect.flatMap(Effect.never, () => Effect.void))
   hooks.replace(prototype, "yieldNow", function(this: AnyFiber, next: object, ...args: Array<unknown>) {
@@ -91,7 +103,8 @@ const hookFiber = (prototype: any): void => {
 }
 
 /** Whether the hooks report each sample, and each `yield*`. */
-const areReliable = (): boolean => {
+const areReliable = (modules: EffectModules): boolean => {
+  const { Effect } = modules
   const built = new Set<object>()
   const evaluated = new Set<object>()
   let results = 0
@@ -103,7 +116,7 @@ const areReliable = (): boolean => {
     suspends: () => {},
   }
   observer = () => counting
-  const effects = samples()
+  const effects = samples(modules)
   Effect.runSync(Effect.gen(function*() {
     for (const effect of effects) yield* effect
     yield* Effect.void
@@ -111,24 +124,29 @@ const areReliable = (): boolean => {
   return results === effects.length + 1 && effects.every((effect) => built.has(effect) && evaluated.has(effect))
 }
 
-const install = (): object | null => {
+const install = (hooks: Interception, modules: EffectModules): boolean => {
+  const { Effect } = modules
   observer = () => undefined
-  const kinds = new Map(samples().map((sample) => [Object.getPrototypeOf(sample), Reflect.ownKeys(sample)[0]]))
+  const kinds = new Map(samples(modules).map((sample) => [Object.getPrototypeOf(sample), Reflect.ownKeys(sample)[0]]))
   const iterator = Object.getPrototypeOf(Effect.void[Symbol.iterator]())
   const fiber = Object.getPrototypeOf(Effect.runFork(Effect.void))
   const hasMethods = Object.hasOwn(iterator, "next") && kinds.keys().every((kind) => Object.hasOwn(kind, EVALUATE))
-  if (!hasMethods) return null
+  if (!hasMethods) return false
   for (const [prototype, argument] of kinds) {
-    hookConstruction(prototype, argument)
-    hookEvaluation(prototype)
+    hookConstruction(hooks, prototype, argument)
+    hookEvaluation(hooks, prototype)
   }
   // A success has no effect of its own, but it shows that a callback has run.
-  hookConstruction(Object.getPrototypeOf(Effect.void), Reflect.ownKeys(Effect.void)[0])
-  hookIterator(iterator)
-  hookFiber(fiber)
-  if (areReliable()) return fiber
-  hooks.restore()
-  return null
+  hookConstruction(hooks, Object.getPrototypeOf(Effect.void), Reflect.ownKeys(Effect.void)[0])
+  hookIterator(hooks, iterator)
+  hookFiber(hooks, fiber, modules)
+  if (!areReliable(modules)) {
+    hooks.restore()
+    return false
+  }
+  prototypes.fibers.add(fiber)
+  prototypes.suspend.add(Object.getPrototypeOf(Effect.suspend(() => Effect.void)))
+  return true
 }
 
 /**
@@ -138,17 +156,29 @@ const install = (): object | null => {
  * @param current - gives the observer of the running code, if it has one.
  */
 export const observePrimitives = (current: typeof observer): boolean => {
-  if (observedFibers === undefined) observedFibers = install()
+  areInstalled ??= install(sharedHooks, { Deferred, Effect, Queue, Ref })
   observer = current
-  return observedFibers !== null
+  return areInstalled
 }
 
-/** Whether the hooks see the operations of a fiber. Those of a second copy of Effect have other prototypes. */
-export const isObserved = (fiber: AnyFiber): boolean => Object.getPrototypeOf(fiber) === observedFibers
+/** Installs the hooks in the copy of Effect that one execution has loaded, if its operations are being observed. */
+export const observeCopy = (modules: EffectModules): void => {
+  if (!areInstalled || observer() === undefined) return
+  const current = observer
+  // The copy ends with its execution, so these hooks are never removed.
+  outside(() => install(new Interception(), modules))
+  observer = current
+}
+
+/** Whether the hooks see the operations of a fiber. Those of a second installation of Effect have other prototypes. */
+export const isObserved = (fiber: AnyFiber): boolean => prototypes.fibers.has(Object.getPrototypeOf(fiber))
+
+/** Each `Effect.gen` and `Effect.fn` starts with such an operation, which does none of its work yet. */
+export const isSuspend = (primitive: object): boolean => prototypes.suspend.has(Object.getPrototypeOf(primitive))
 
 /** Removes the hooks when the last simulation ends. */
 export const releasePrimitives = (interception: Interception): void =>
   interception.onRestore(() => {
-    hooks.restore()
-    observedFibers = undefined
+    sharedHooks.restore()
+    areInstalled = undefined
   })

@@ -16,6 +16,8 @@ import type { StartSideSearch } from "../search/exhaustive.ts"
 const FLOOR = {
   serverless: { executions: 1_500, steps: 200_000 },
   withServer: { executions: 200, steps: 50_000 },
+  /** A started program loads Effect again for each execution, which is slower still. */
+  started: { executions: 0, steps: 0 },
 }
 
 /** Beside a longer main search, it gets this share of the steps that follow a head start. */
@@ -38,7 +40,8 @@ export const preemptions: StartSideSearch = (progress) => {
   const hasBudget = (isAlone: boolean): boolean => {
     if (steps < SHARE.part * (progress.work - workBefore - steps - SHARE.headStart)) return true
     const level = (schedules!.level ?? 0) + 1
-    const floor = progress.facts.origin === "serverless" ? FLOOR.serverless : FLOOR.withServer
+    const place = progress.facts.origin === "serverless" ? "serverless" : "withServer"
+    const floor = FLOOR[progress.hasStartedProgram ? "started" : place]
     if (level > 1 && (executions >= floor.executions || steps >= floor.steps)) return false
     // A counterexample without preemption is the simpler one.
     return isAlone || level <= (progress.bound ?? 0)

@@ -92,7 +92,7 @@ const shortcutLines = ({ facts, progress }: Findings): Lines => {
   const isSlow = facts.origin !== "serverless" && executions >= MANY_EXECUTIONS
   const mayReduce = settings.mayGiveUp && !isObstacle(facts.sharing) && assumptions.undeclaredHandlers.length === 0
   // A search that has paused has tried the reduction in vain.
-  return isSlow && mayReduce && !progress.hasPaused ? [REDUCTION] : []
+  return isSlow && mayReduce && !progress.excludesIsolation && !progress.hasPaused ? [REDUCTION] : []
 }
 
 /** The coverage of an incomplete search, with advice on how to complete it. */
@@ -108,6 +108,7 @@ const coverageLines = (findings: Findings): Lines => {
   if (isObstacle(sharing)) return [...lines, `Partial-order reduction is off, because ${OBSTACLES[sharing]}.`]
   lines.push(...estimateLines(findings))
   const handlers = assumptions.undeclaredHandlers
+  if (progress.excludesIsolation) return lines
   if (!settings.isolated && handlers.length === 0) lines.push(REDUCTION)
   if (settings.isolated && settings.maxDeviations < Infinity) {
     lines.push("Partial-order reduction is off because of maxDeviations.")

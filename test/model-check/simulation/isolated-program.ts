@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect } from "effect"
+import { Effect, Scheduler } from "effect"
 import * as fc from "fast-check"
 import { setImmediate as immediate, setTimeout as sleep } from "node:timers/promises"
 import type { FaultBudgets, Scenario } from "../../../model-check/simulation/index.ts"
@@ -136,7 +136,11 @@ export const isolatedScenario =
           immediate: () => immediate("immediate").then(log),
           background: () => setImmediate(log, "background").unref(),
           backgroundTimer: (method) => setTimeout(call, 1, method).unref(),
-          fibers: () => Effect.runPromise(Effect.map(Effect.yieldNow, () => log("fiber"))),
+          // The default scheduler would add a sample of preemptions, which differs between two searches.
+          fibers: () =>
+            Effect.runPromise(Effect.map(Effect.yieldNow, () => log("fiber")), {
+              scheduler: new Scheduler.MixedScheduler(),
+            }),
           property: () => db.mark = name,
           skip: () => at += last % 2,
         }

@@ -1,4 +1,4 @@
-import { Clock, Deferred, Effect, Fiber, Queue, Ref, Semaphore } from "effect"
+import { Clock, Deferred, Effect, Fiber, Layer, ManagedRuntime, Queue, Ref, Semaphore } from "effect"
 import assert from "node:assert"
 import { expect, it } from "vitest"
 import { type Scenario, simulate, simulationLayer } from "../../../../model-check/simulation/index.ts"
@@ -22,6 +22,8 @@ it.each<[string, Parameters<typeof twice>[0]]>([
   ["an Effect", increment],
   ["a function that returns one", (count) => () => increment(count)],
   ["an async function that returns one", (count) => async () => increment(count)],
+  ["code that runs one", (count) => () => Effect.runPromise(increment(count))],
+  ["a ManagedRuntime", (count) => () => ManagedRuntime.make(Layer.empty).runPromise(increment(count))],
   [
     "code that runs one with the layer",
     (count) => () => Effect.runPromise(Effect.provide(increment(count), simulationLayer)),
@@ -35,6 +37,29 @@ it("finds no lost update with an atomic update, or under a semaphore", async () 
   const guarded = (permits: number) => twice((count) => Semaphore.makeUnsafe(permits).withPermits(1)(increment(count)))
   expect(await simulate(guarded(1), { maxDeviations: 2 })).toMatchObject({ verdict: "incomplete", bound: 2 })
   expect((await simulate(guarded(2))).verdict).toBe("violated")
+})
+
+it("preempts neither runSync, nor a call of a fake", async () => {
+  const synchronous = twice((count) => async () => {
+    await Effect.runPromise(Effect.replicateEffect(Effect.void, 3))
+    ManagedRuntime.make(Layer.effectDiscard(Effect.replicateEffect(Effect.void, 3))).runSync(increment(count))
+  })
+  expect((await simulate(synchronous, { maxDeviations: 1 })).violation).toBeUndefined()
+  const { verdict } = await simulate((world) => {
+    const count = Ref.makeUnsafe(0)
+    const add = world.remote("db", () => Effect.runPromise(increment(count)))
+    for (const name of "ab") world.process(name, () => add())
+    return () => Ref.getUnsafe(count) === 2
+  })
+  expect(verdict).toBe("holds")
+})
+
+it("leaves a queue that a simulation has created usable afterwards", async () => {
+  let queue!: Queue.Queue<number>
+  await simulate((world) => world.process("a", async () => queue = await Effect.runPromise(Queue.unbounded<number>())))
+  const taken = Effect.runPromise(Queue.take(queue))
+  Queue.offerUnsafe(queue, 1)
+  expect(await taken).toBe(1)
 })
 
 it("interleaves the fibers of one process", async () => {

@@ -1,19 +1,19 @@
-import { Effect, Fiber, Ref } from "effect"
+import { Deferred, Effect, Fiber, Ref } from "effect"
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
 
 const source = readFileSync(import.meta.filename, "utf8").split("\n")
 
-/** The schedule of a violation, in which each line number is replaced by the comment on that line. */
-const scheduleOf = async (scenario: Scenario): Promise<ReadonlyArray<string>> => {
-  const { schedule } = await simulate(scenario)
-  const comments = (numbers: string): string =>
-    numbers.split(", ").flatMap((number) => source[Number(number) - 1].split("// ").slice(1)).join(", ")
-  return schedule!.map((line) =>
-    line.replace(/^ *\d+ ms +/, "").replaceAll(/\S+\.test\.ts:(\d+(?:, \d+)*)/g, (_, at) => `<${comments(at)}>`)
-  )
-}
+const comments = (numbers: string): string =>
+  numbers.split(", ").flatMap((number) => source[Number(number) - 1].split("// ").slice(1)).join(", ")
+
+/** Replaces each line number by the comment on that line. */
+const commented = (text: string): string =>
+  text.replaceAll(/\S+\.test\.ts:(\d+(?:, \d+)*)/g, (_, at) => `<${comments(at)}>`)
+
+const scheduleOf = async (scenario: Scenario): Promise<ReadonlyArray<string>> =>
+  (await simulate(scenario)).schedule!.map((line) => commented(line.replace(/^ *\d+ ms +/, "")))
 
 it("names a fiber by its span, and says after which line it is overtaken", async () => {
   const schedule = await scheduleOf((world) => {
@@ -72,6 +72,28 @@ it("shows where Effect's own scheduler stops a fiber that has run too long", asy
     return () => false
   })
   expect(schedule).toContain("a: fiber 1 is PREEMPTED after <loop>")
+})
+
+it("says where each fiber of a deadlock waits", async () => {
+  const { violation } = await simulate((world) => {
+    const [left, right] = [Deferred.makeUnsafe<void>(), Deferred.makeUnsafe<void>()]
+    const pass = Effect.fn("pass")(function*(from: Deferred.Deferred<void>, to: Deferred.Deferred<void>) {
+      yield* Effect.yieldNow
+      yield* Deferred.await(from) // await
+      yield* Deferred.succeed(to, undefined)
+    })
+    const main = Effect.gen(function*() {
+      yield* Effect.all([pass(left, right), pass(right, left), Effect.yieldNow], { concurrency: 3 }) // all
+    })
+    world.process("a", main)
+  })
+  expect(commented(violation!.message).replaceAll(/fiber \d/g, "fiber").split(/\n +/)).toEqual([
+    "deadlock",
+    "a waits",
+    "a: fiber waits at <all>",
+    "a: fiber (pass) waits at <await>",
+    "a: fiber (pass) waits at <await>",
+  ])
 })
 
 it("leaves Effect as it was", async () => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect } from "effect"
+import { Effect, Scheduler } from "effect"
 import { once } from "node:events"
 import { mkdir } from "node:fs/promises"
 import { createServer, get, request } from "node:http"
@@ -120,10 +120,12 @@ slow("names an instance that a fake gives to two processes, which hides their lo
   expect((await simulate(withdrawals((account) => Object.assign(new Account(), account)))).verdict).toBe("violated")
 })
 
-it("names fibers that run without simulationLayer", async () => {
+it("names fibers that have a scheduler of their own", async () => {
   const running = (provide: (effect: Effect.Effect<void>) => Effect.Effect<void>): Scenario => (world) =>
     world.process("a", () => Effect.runPromise(provide(Effect.sleep(1))))
-  expect(await assumptionsOf(running((effect) => effect))).toMatch(/^The fibers of a .* simulationLayer/)
+  const own = running(Effect.provideService(Scheduler.Scheduler, new Scheduler.MixedScheduler()))
+  expect(await assumptionsOf(own)).toMatch(/^The fibers of a .* simulationLayer/)
+  expect(await assumptionsOf(running((effect) => effect))).toBe("")
   expect(await assumptionsOf(running(Effect.provide(simulationLayer)))).toBe("")
 })
 
@@ -213,4 +215,17 @@ describe("a clock that was saved before the simulation", () => {
     expect((await simulate(waiting(60_000, Date.now))).report).not.toContain("Date.now")
     expect((await simulate(waiting(0, unseen))).limits?.join()).not.toContain("Date.now")
   })
+})
+
+it("does not suggest isolated for a scenario that would reject it", async () => {
+  const reportOf = async (prepare: (world: World) => void): Promise<string> => {
+    const { report } = await simulate((world) => {
+      const ping = world.remote("db", async () => {})
+      for (const name of "ab") world.process(name, () => ping())
+      prepare(world)
+    }, { maxExecutions: 2 })
+    return report
+  }
+  expect(await reportOf(() => {})).toContain("{ isolated: true }")
+  expect(await reportOf((world) => world.invariant("fine", () => true))).not.toContain("{ isolated: true }")
 })
