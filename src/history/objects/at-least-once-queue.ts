@@ -71,8 +71,8 @@ const afterDelivery = (state: AtLeastOnceQueueState, value: string): ReadonlyArr
  * and each acknowledged value has been dequeued by the time of `Drained`.
  *
  * Enqueue each value once. At the end, dequeue until the queue stays empty, and then record `Drained`. A dequeue with an
- * unknown outcome may have consumed a message, and so excuses one loss. If your consumer acknowledges only messages that
- * it has received, record such a dequeue as `Failed`.
+ * unknown outcome excuses no loss, since its message must be delivered again. If your consumer has received a message and
+ * only its acknowledgement timed out, record the dequeue as `Ok`.
  *
  * @example
  * ```ts

@@ -11,12 +11,27 @@ import { AtLeastOnceQueueOperation } from "../../../../src/history/objects/at-le
 import { operationSchemasOf } from "../../../../src/history/operation-schemas.ts"
 import { encode } from "../../../../src/model/values/encoding.ts"
 import type { JudgedObject } from "../consistency.ts"
+import type { Operations } from "../recorded-operation.ts"
 import type { Wrong } from "./versions.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
 /** Whether an object is the built-in at-least-once queue. */
 export const isAtLeastOnceQueue = (object: JudgedObject): boolean =>
   operationSchemasOf(object)?.operations === AtLeastOnceQueueOperation.cases
+
+/**
+ * Counts a dequeue with an unknown outcome as failed. Nobody has received its message, which the queue must therefore deliver
+ * again; otherwise each timeout would excuse one loss. The specification cannot say this, since a dequeue that is still
+ * running has no result either.
+ */
+export const withoutUnknownDeliveries = (object: JudgedObject, operations: Operations): Operations =>
+  isAtLeastOnceQueue(object)
+    ? operations.map((one) =>
+      one.outcome._tag === "Unknown" && Object(one.operation)._tag === "Dequeue"
+        ? { ...one, outcome: { _tag: "Failed", at: one.invoked } }
+        : one
+    )
+    : operations
 
 /** The moment at which an entry is placed. At equal times, it follows those of a lower rank. */
 interface Event {
@@ -66,7 +81,7 @@ export const checkDeliveries = (entries: ReadonlyArray<Entry>): ZoneVerdict | un
   const order = new Set<number>()
   /** The enqueues that are placed, and whose values are not delivered. */
   const undelivered = new Set<number>()
-  /** The dequeues with an unknown outcome that were invoked. Each may deliver one value. */
+  /** The dequeues without a result yet, in a prefix of the history. Each may deliver one value. */
   const spare: Array<number> = []
   let hasUsedSpare = false
   /** The entries of `Drained` that were invoked, and are not placed. */

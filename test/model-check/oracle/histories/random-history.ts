@@ -122,7 +122,8 @@ export const subjects: ReadonlyArray<Subject> = [
   },
   {
     name: "atLeastOnceQueue",
-    object: atLeastOnceQueue(),
+    // A copy is checked by its specification alone, which lets a dequeue with an unknown outcome deliver.
+    object: { ...atLeastOnceQueue() },
     operations: [{ _tag: "Dequeue" }, { _tag: "Drained" }, ...small.map((value) => ({ _tag: "Enqueue", value }))],
     results: [
       ...["EnqueueOk", "Empty", "DrainedOk"].map((_tag) => ({ _tag })),

@@ -5,6 +5,8 @@ import {
   atLeastOnceQueue,
   explain,
   judge,
+  OnlineJudge,
+  operationsOf,
   type RecordedOperation,
 } from "../../../../../model-check/oracle/index.ts"
 import { reaching } from "../../../../support/reaching.ts"
@@ -39,12 +41,32 @@ it("agrees with the general search, with timeouts and equal times", async () => 
       })
       const { verdict } = judge(atLeastOnceQueue(), history)
       // The fast path does not apply to a copy.
-      expect(verdict).toBe(judge({ ...atLeastOnceQueue() }, history).verdict)
+      const received = history.filter(({ operation, outcome }) => operation._tag !== "Dequeue" || outcome._tag === "Ok")
+      expect(verdict).toBe(judge({ ...atLeastOnceQueue() }, received).verdict)
       seen[verdict]++
     }),
     reaching(1_000, { consistent: 100, inconsistent: 100 }, () => seen),
   )
 })
+
+it.each([["Unknown", "inconsistent"], ["Ok", "consistent"]] as const)(
+  "finds a message lost unless a dequeue has returned it, if that ends as %s after the drain",
+  (_tag, expected) => {
+    const events: Array<any> = [
+      { process: "producer", _tag: "Invoked", operation: enqueue(1)[0] },
+      { process: "producer", _tag: "Ok", result: enqueue(1)[1] },
+      { process: "consumer", _tag: "Invoked", operation: dequeue(1)[0] },
+      { process: "test", _tag: "Invoked", operation: drained[0] },
+      { process: "test", _tag: "Ok", result: drained[1] },
+      { process: "consumer", _tag, ..._tag === "Ok" && { result: dequeue(1)[1] } },
+    ]
+    const verdict = judge(atLeastOnceQueue(), operationsOf(events))
+    expect(verdict.verdict).toBe(expected)
+    expect(explain(verdict, () => "").includes("Enqueue 1")).toBe(expected === "inconsistent")
+    const online = new OnlineJudge(atLeastOnceQueue())
+    expect(events.map((event) => online.record(event).verdict).at(-1)).toBe(expected)
+  },
+)
 
 /** 3,000 messages, which are delivered in reverse order, and twice. Twenty calls overlap. */
 const backlog = (lost?: number): ReadonlyArray<Recorded> => {
