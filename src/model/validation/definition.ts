@@ -61,7 +61,7 @@ export const withKnownKeys = <A extends object>(
   { error = invalid, remedyFor }: KeyAdvice = {},
 ): A => {
   // `isRecord` would add all of Schema to a bundle that uses one small constructor.
-  if (!Predicate.isObject(definition as unknown)) {
+  if (!Predicate.isObject(definition)) {
     throw error(`${of} is ${show(definition)}; expected an object with ${known.join(", ")}`)
   }
   const key = Object.keys(definition).find((key) => !known.some((name) => name === key))

@@ -156,7 +156,7 @@ const classified = (registers: Registers, entries: ReadonlyArray<Entry & Access>
 /** Places the entries of a built-in register with appends. */
 export const placeInText = (registers: Registers): Placing => (versions, own) => {
   const { blockOf, entries, low } = versions
-  const history = classified(registers, entries as ReadonlyArray<Entry & Access>, own)
+  const history = classified(registers, entries, own)
   if (history === undefined) return false
   const { appends, reads, writes, written } = history
   const overwriterAt = overwriterIn(entries, [...written.keys()].slice(1))
