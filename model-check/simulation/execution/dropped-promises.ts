@@ -43,13 +43,20 @@ class Habits {
 /** How a dropped promise has ended. */
 type Dropped = { readonly place: string } & ({ readonly value: unknown } | { readonly error: unknown })
 
-const ARRAY_METHODS = /^(?:every|some|filter|find\w*|forEach|map|flatMap)$/
+/** The methods of an array that test the result of their callback, and its other loops. */
+const PREDICATE_METHODS = /^(?:every|some|filter|find\w*)$/
+const LOOP_METHODS = /^(?:forEach|map|flatMap)$/
 
 /** A loop that drops the promises of its callback. In the first execution, its list may be empty. */
 const ASYNC_LOOP = /\.(?:every|some|filter|find|forEach)\(\s*async\b/
 
 /** The text before a call whose result is tested: `assert.ok(db.find(id))` or `!find(id)`, but not `db!.save()`. */
-const TEST = /(?:\b(?:assert|ok|expect|if) ?\(\s*|(?<![\w$)\]])!)[\w$.]*$/
+const TEST = /(?:\b(?:assert|ok|expect|if|Boolean) ?\(\s*|(?<![\w$)\]])!)[\w$.]*$/
+
+/** The text before a call that is the whole body of a predicate: `ids.every((id) => db.find(id))`. */
+const PREDICATE = /\.(?:every|some|filter|find)\(\(?[\w$, ]*\)? ?=> ?[\w$.]*$/
+
+const isTested = (place: string): boolean => [TEST, PREDICATE].some((pattern) => pattern.test(sourceBefore(place)))
 
 const hasFile = (site: NodeJS.CallSite): boolean => Boolean(site.getFileName())
 
@@ -92,7 +99,7 @@ export class DroppedPromises {
   hasVerdict(dropped: Dropped): boolean {
     if (!("value" in dropped)) return false
     return [dropped.value].flat().some(Predicate.isBoolean) ||
-      this.#habits.isTested.getOrInsertComputed(dropped.place, (place) => TEST.test(sourceBefore(place)))
+      this.#habits.isTested.getOrInsertComputed(dropped.place, isTested)
   }
 
   async #waitForAll(): Promise<ReadonlyArray<Dropped>> {
@@ -155,8 +162,10 @@ export class DroppedPromises {
   #starterIn(stack: ReadonlyArray<NodeJS.CallSite>, isDerived: boolean): NodeJS.CallSite | undefined {
     const [callee, caller] = stack
     // A helper in another file may have the loop.
-    const isOfLoop = caller !== undefined && !hasFile(caller) && ARRAY_METHODS.test(caller.getFunctionName() ?? "")
-    if (isOfLoop && isProjectSite(callee)) return callee
+    const method = caller !== undefined && !hasFile(caller) && isProjectSite(callee) && caller.getFunctionName() || ""
+    const isPredicate = PREDICATE_METHODS.test(method)
+    if (isPredicate) this.#habits.isTested.set(asStack(callee), true)
+    if (isPredicate || LOOP_METHODS.test(method)) return callee
     const frames = stack.filter(hasFile)
     // A remote passes on the promise of its target's method with `then`.
     const candidates = isDerived ? frames.filter((site) => !isOurSite(site)).slice(0, 1) : frames.slice(0, 2)

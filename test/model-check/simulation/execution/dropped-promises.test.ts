@@ -46,6 +46,9 @@ describe("a final check that drops a promise", () => {
     ["assert.ok", (rowOf) => assert.ok(rowOf(), "the row is missing")],
     ["expect", (rowOf) => void expect(rowOf()).toBeDefined()],
     ["a negation", (rowOf) => !!rowOf()],
+    ["Boolean", (rowOf) => Boolean(rowOf())],
+    ["an async predicate", (rowOf) => [1, 2].every(async () => await rowOf())],
+    ["a predicate that returns it", (rowOf) => [1, 2].filter(() => rowOf()).length === 2],
   ])("is a mistake if it tests that for a row: %s", async (_, check) => {
     for (const row of [{ id: 1 }, undefined]) {
       const scenario = signing((_, world) => {
