@@ -49,17 +49,24 @@ interface Import extends Request {
 const matching = (pattern: RegExp, text: string, kind: Condition): ReadonlyArray<Request> =>
   Array.from(text.replace(STRING_OR_TEXT, "$1 ").matchAll(pattern), ([, specifier]) => ({ specifier, kind }))
 
+/** Matches a variable, and captures the member that follows it. */
+const useOf = (variable: string): RegExp =>
+  new RegExp(String.raw`(?<![\w$])${RegExp.escape(variable)}(?![\w$])(?:\.([\w$]+))?`, "g")
+
+const isOnlyExported = (variable: string, code: string): boolean =>
+  useOf(variable).test(code) && !useOf(variable).test(code.replaceAll(/\bexport\s*\{[^}]*\}/g, " "))
+
 /** The names that an import takes. Those of a namespace are its members that the file reads, or else all. */
 const namesOf = ({ importEnd, importStart, start }: StaticImport, text: string): ReadonlyArray<string> => {
   const clause = text.slice(importStart, start).replace(STRING_OR_TEXT, " ")
   if (clause.startsWith("export")) return []
-  const names = Array.from(clause.matchAll(/[{,]\s*([^\s,{}*]+)/g), ([, name]) => name)
+  const rest = text.slice(importEnd).replace(STRING_OR_TEXT, " ")
+  const names = clause.matchAll(/[{,]\s*([^\s,{}*]+)(?:\s+as\s+([^\s,}]+))?/g)
+    .flatMap(([, name, local = name]) => isOnlyExported(local, rest) ? [] : [name]).toArray()
   if (/^import\s+[^\s{*"']/.test(clause)) names.push("default")
   const namespace = /\*\s*as\s+(\S+)/.exec(clause)?.[1]
   if (namespace === undefined) return names
-  const use = new RegExp(String.raw`(?<![\w$])${RegExp.escape(namespace)}(?![\w$])(?:\.([\w$]+))?`, "g")
-  const uses = text.slice(importEnd).replace(STRING_OR_TEXT, " ").matchAll(use)
-  return [...names, ...uses.map(([, member]) => member ?? ALL)]
+  return [...names, ...rest.matchAll(useOf(namespace)).map(([, member]) => member ?? ALL)]
 }
 
 const exportsIn = (file: string): ReadonlyArray<Export> => {

@@ -11,6 +11,7 @@ const usedBy = (text: string): ReadonlyArray<string> => {
       export * as lamps from "./lamp.ts"
       export { lamp as bulb, default as first } from "./lamp.ts"`,
     "room.ts": `import { watts } from "./lamp.ts"\nexport const lamp = watts`,
+    "shelf.ts": `import { lamp as one } from "./lamp.ts"\nexport { one }`,
     "main.ts": text,
   })
   const imports = new ImportGraph()
@@ -28,6 +29,8 @@ it.each([
   [`import * as all from "./lamp.ts"\nObject.values({ ...all })`, ["lamp", "watts", "default"]],
   [`await import("./lamp.ts")`, ["lamp", "watts", "default"]],
   [`import { lamp } from "./room.ts"`, []],
+  [`import { lamp, watts as w } from "./lamp.ts"\nexport { lamp, w }\nconsole.log(w)`, ["watts"]],
+  [`import { one } from "./shelf.ts"`, ["lamp"]],
   [`import type { lamp } from "./lamp.ts"`, []],
   [`export * from "./lamp.ts"\nexport { default as lamp } from "./lamp.ts"`, []],
 ])("%j uses the exports %j", (text, names) => {
