@@ -70,9 +70,11 @@ const afterDelivery = (state: AtLeastOnceQueueState, value: string): ReadonlyArr
  * The specification of a queue with at-least-once delivery in any order. A dequeue returns only values that were enqueued,
  * and each acknowledged value has been dequeued by the time of `Drained`.
  *
- * Enqueue each value once. At the end, dequeue until the queue stays empty, and then record `Drained`. A dequeue with an
- * unknown outcome excuses no loss, since its message must be delivered again. If your consumer has received a message and
- * only its acknowledgement timed out, record the dequeue as `Ok`.
+ * Enqueue each value once. At the end, dequeue until the queue stays empty, and then record `Drained`. A simulation finds a
+ * loss only in an execution that records it, so let no fault skip that step.
+ *
+ * A dequeue with an unknown outcome excuses no loss, since its message must be delivered again. If your consumer has
+ * received a message and only its acknowledgement timed out, record the dequeue as `Ok`.
  *
  * @example
  * ```ts

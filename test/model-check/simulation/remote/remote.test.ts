@@ -277,6 +277,20 @@ describe("a recorded history", () => {
     await expect(simulate(scenario(false))).rejects.toThrow("record a read")
   })
 
+  it("needs a read of each object that it updates", async () => {
+    const scenario = (isReading: boolean): Scenario => (world) => {
+      const [read, other] = [1, 2, 3].map(() => world.record(sharedCounter()))
+      world.process("a", async () => {
+        await other({ _tag: "Add", amount: 0 }, () => {})
+        for (const call of isReading ? [read, other] : [read]) {
+          await call({ _tag: "Read" }, () => ({ _tag: "ReadOk", value: 0 }))
+        }
+      })
+    }
+    expect((await simulate(scenario(true))).verdict).toBe("holds")
+    await expect(simulate(scenario(false))).rejects.toThrow("record a read")
+  })
+
   it.each<[string, (call: any) => unknown]>([
     ["no operation in the recorded history", () => {}],
     ["is not one of Lock", (call) => call({ _tag: "lock" }, () => {})],

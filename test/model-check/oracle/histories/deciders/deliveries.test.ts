@@ -85,7 +85,8 @@ it("decides a long history without a search, and names the lost message", () => 
 
 it("does not assert that a queue has lost nothing, unless it was drained after its last enqueue", () => {
   const undrained = backlog(77).slice(0, -1)
-  for (const history of [undrained, [call(0, drained[0], -2, -1, drained[1]), ...undrained]]) {
+  const drainedEarly = [-1, 100_000].map((end) => [call(99, drained[0], -2, end, drained[1]), ...undrained])
+  for (const history of [undrained, ...drainedEarly]) {
     expect(() => assertConsistent(atLeastOnceQueue(), history)).toThrow("not drained at the end")
   }
   expect(assertConsistent(atLeastOnceQueue(), backlog()).verdict).toBe("consistent")
