@@ -59,7 +59,7 @@ export const policyOf = (kit: string, subject: BreakerSubject): BreakerPolicy =>
     ignoredError: "function?",
   })
   const { abandonsCalls = false, coolDown, ignoredError, ignoresOldCalls = false, probes = 1, rests = true } = subject
-  checkAtLeast(kit, "probes", probes, 1)
+  if (probes !== Infinity) checkAtLeast(kit, "probes", probes, 1)
   if (ignoresOldCalls && !rests) {
     throw invalid(`ignoresOldCalls in the subject of ${kit} contradicts rests: false; remove one of them`)
   }
