@@ -62,7 +62,7 @@ const namesOf = ({ importEnd, importStart, start }: StaticImport, text: string):
   if (clause.startsWith("export")) return []
   const rest = text.slice(importEnd).replace(STRING_OR_TEXT, " ")
   const names = clause.matchAll(/[{,]\s*([^\s,{}*]+)(?:\s+as\s+([^\s,}]+))?/g)
-    .flatMap(([, name, local = name]) => isOnlyExported(local, rest) ? [] : [name]).toArray()
+    .flatMap(([, name, local = name]) => isOnlyExported(local, text.slice(importEnd)) ? [] : [name]).toArray()
   if (/^import\s+[^\s{*"']/.test(clause)) names.push("default")
   const namespace = /\*\s*as\s+(\S+)/.exec(clause)?.[1]
   if (namespace === undefined) return names

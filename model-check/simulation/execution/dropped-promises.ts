@@ -54,7 +54,7 @@ const ASYNC_LOOP = /\.(?:every|some|filter|find|forEach)\(\s*async\b/
 const TEST = /(?:\b(?:assert|ok|expect|if|Boolean) ?\(\s*|(?<![\w$)\]])!)[\w$.]*$/
 
 /** The text before a call that is the whole body of a predicate: `ids.every((id) => db.find(id))`. */
-const PREDICATE = /\.(?:every|some|filter|find)\(\(?[\w$, ]*\)? ?=> ?[\w$.]*$/
+const PREDICATE = /\.(?:every|some|filter|find)\((?:\([^()]*\)|[\w$]+)\s*=>\s*(?:\{\s*return\s+)?[\w$.]*$/
 
 const isTested = (place: string): boolean => [TEST, PREDICATE].some((pattern) => pattern.test(sourceBefore(place)))
 

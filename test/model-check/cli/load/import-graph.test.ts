@@ -30,6 +30,7 @@ it.each([
   [`await import("./lamp.ts")`, ["lamp", "watts", "default"]],
   [`import { lamp } from "./room.ts"`, []],
   [`import { lamp, watts as w } from "./lamp.ts"\nexport { lamp, w }\nconsole.log(w)`, ["watts"]],
+  ["import { lamp } from './lamp.ts'\nconsole.log(`${lamp}`)\nexport { lamp }", ["lamp"]],
   [`import { one } from "./shelf.ts"`, ["lamp"]],
   [`import type { lamp } from "./lamp.ts"`, []],
   [`export * from "./lamp.ts"\nexport { default as lamp } from "./lamp.ts"`, []],

@@ -46,6 +46,7 @@ describe("a final check that drops a promise", () => {
     ["assert.ok", (rowOf) => assert.ok(rowOf(), "the row is missing")],
     ["expect", (rowOf) => void expect(rowOf()).toBeDefined()],
     ["a negation", (rowOf) => !!rowOf()],
+    ["a predicate with a type", (rowOf) => [1, 2].every((_id: number) => rowOf())],
     ["Boolean", (rowOf) => Boolean(rowOf())],
     ["an async predicate", (rowOf) => [1, 2].every(async () => await rowOf())],
     ["a predicate that returns it", (rowOf) => [1, 2].filter(() => rowOf()).length === 2],

@@ -86,7 +86,8 @@ it("decides a long history without a search, and names the lost message", () => 
 it("does not assert that a queue has lost nothing, unless it was drained after its last enqueue", () => {
   const undrained = backlog(77).slice(0, -1)
   const drainedEarly = [-1, 100_000].map((end) => [call(99, drained[0], -2, end, drained[1]), ...undrained])
-  for (const history of [undrained, ...drainedEarly]) {
+  const overlapping = [call(0, enqueue(1)[0], 0, 2, enqueue(1)[1]), call(1, drained[0], 1, 3, drained[1])]
+  for (const history of [undrained, overlapping, ...drainedEarly]) {
     expect(() => assertConsistent(atLeastOnceQueue(), history)).toThrow("not drained at the end")
   }
   expect(assertConsistent(atLeastOnceQueue(), backlog()).verdict).toBe("consistent")
