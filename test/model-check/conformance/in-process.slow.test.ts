@@ -109,7 +109,7 @@ it("a counterexample names the microtask, and the caller that waits forever", as
     .toMatch(/b: its signal is aborted\n[^]*\nc still waits for acquire/)
 })
 
-it("a pass has no limit about faults, and says if no waiter was told to give up", async () => {
+it("a pass has no limit about faults, and says if no waiter gives up", async () => {
   const { limits } = await checkLock({ ...local, store: () => new Permits(), client: withRelease }, QUICK)
   expect(limits!.join("\n")).toContain("write acquire(signal)")
   expect(limits!.join("\n")).not.toMatch(/delay|pause|fault|message|crash|store/)
@@ -176,7 +176,7 @@ describe("a store with callbacks: false", () => {
     expect(report).toMatch(/^checkLock passed[^]*no violation with inProcess: true/)
   })
 
-  it("is told about inProcess if it fails behind the network", async () => {
+  it("gets the advice to add inProcess if it fails behind the network", async () => {
     const { report } = await checkLock({
       ...remote,
       store: () => new Permits(),
