@@ -8,7 +8,7 @@ const withoutLayout = (code: string): string => code.replaceAll(/\s+/g, "").repl
 
 describe("the README", () => {
   it("quotes the Paxos acceptor and its property from the files that it links to", () => {
-    const [, prose = "", code = ""] = /^## Read the specification\n([^]*?)```ts\n([^]*?)```/m.exec(readme) ?? []
+    const [, prose = "", code = ""] = /^## Read a protocol\n([^]*?)```ts\n([^]*?)```/m.exec(readme) ?? []
     const files = Array.from(prose.matchAll(/\]\((.*?)\)/g), ([, file]) => file)
     const excerpts = code.split("\n\n").map(withoutLayout)
     expect([files.length, excerpts.length]).toEqual([2, 2])
