@@ -84,8 +84,6 @@ export interface Suite {
   readonly [SuiteTypeId]: true
   /** A name that can have parts separated by slashes, such as `tla/two-phase`. */
   readonly name: string
-  /** Other names that select the suite. */
-  readonly aliases: ReadonlyArray<string>
   /** One sentence that says what is checked. */
   readonly description: string
   /** The paper or public specification that it follows. */
@@ -211,7 +209,6 @@ const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Confi
  */
 export const suite = <const C extends ConstantSchemas>(definition: {
   readonly name: string
-  readonly aliases?: ReadonlyArray<string>
   readonly description: string
   readonly source: string
   readonly constants: C
@@ -227,7 +224,6 @@ export const suite = <const C extends ConstantSchemas>(definition: {
     definition,
     [
       "name",
-      "aliases",
       "description",
       "source",
       "constants",
@@ -284,7 +280,6 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   if (mistake !== undefined) reject(mistake)
   return {
     [SuiteTypeId]: true,
-    aliases: [],
     show: {},
     unreachable: {},
     ...fields,

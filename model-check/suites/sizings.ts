@@ -18,7 +18,7 @@ const MULTI_PAXOS = ["prefixAgreement", "linearizable"]
 const RAFT = ["electionSafety", "leaderCompleteness", "linearizable"]
 const OPTIMISTIC = ["noLostUpdate", "oneSucceeds", "mayUpdate"]
 const ROUND_ROBIN = ["onlyHealthy", "evenly", "mayServe b1"]
-const RANDOM = ["onlyHealthy", "asLikelyAsWeighted", "mayServe b1"]
+const RANDOM = ["onlyHealthy", "probabilityMatchesWeight", "mayServe b1"]
 const FAILOVER = ["linearizable", "keepsAcknowledged"]
 const OWN_KEY = ["ownResult", "oncePerClient"]
 const OUTBOX = ["onlyCommitted", "once"]
@@ -162,7 +162,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
         bounds: `one request at a time; ${CHANGING_BACKENDS}`,
       },
       progress: {
-        configuration: "sick", largest: 8, properties: ["nobodyStarves"],
+        configuration: "sick", largest: 8, properties: ["noBackendStarves"],
         bounds: "one request at a time; backends become unhealthy",
       },
       walks: {
@@ -174,7 +174,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
     constant: "backends",
     checks: {
       safety: { configuration: "anything", largest: 5, properties: RANDOM, bounds: CHANGING_BACKENDS },
-      progress: { configuration: "fair-dice", properties: ["nobodyStarves"], bounds: "all backends stay healthy" },
+      progress: { configuration: "fair-dice", properties: ["noBackendStarves"], bounds: "all backends stay healthy" },
       walks: { configuration: "anything-10", properties: RANDOM, bounds: CHANGING_BACKENDS },
     },
   },

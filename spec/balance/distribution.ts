@@ -35,7 +35,7 @@ export const probabilitiesSumToOne = ({ always, outcomes }: BalancedSystem): Alw
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `asLikelyAsWeighted` | each backend's probability matches its weight | `∀ b : P(b) = IF healthy(b) THEN w[b] / W ELSE 0` |
+ * | `probabilityMatchesWeight` | each backend's probability matches its weight | `∀ b : P(b) = IF healthy(b) THEN w[b] / W ELSE 0` |
  *
  * @category Fairness
  */
@@ -54,7 +54,7 @@ export const probabilityMatchesWeight = ({ always, backends, outcomes }: Balance
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `thrownAsLikely` | sampling follows the distribution | `∀ o ∈ outcomes : share of the samples(o) = P(o)` |
+ * | `samplingMatchesDistribution` | sampling follows the distribution | `∀ o ∈ outcomes : share of the samples(o) = P(o)` |
  *
  * @category Fairness
  */

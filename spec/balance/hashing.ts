@@ -49,7 +49,7 @@ export const minimalDisruption = ({ backends, keys, outcomes, step }: BalancedSy
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `everybodyHasKeys` | every healthy backend owns a key | `∀ b : healthy(b) ⇒ ∃ k : home(k) = b` |
+ * | `everyBackendHasKeys` | every healthy backend owns a key | `∀ b : healthy(b) ⇒ ∃ k : home(k) = b` |
  *
  * @category Hashing
  */

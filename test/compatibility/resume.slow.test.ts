@@ -87,3 +87,17 @@ const previous = releasedProject("0.18.0")
 it("resumes a shipped configuration that declared obsolete messages in 0.18.0", () => {
   expect(touchstoneIn(previous, "resume", "checkpoints/chain", "--max-depth", "1").depth).toBe(4)
 })
+
+const renamed = releasedProject("0.20.0")
+
+it.each([
+  // It was started as `paxos/2-ballots`, which now means the reference implementation.
+  ["paxos", { suite: "tla/paxos", verdict: "holds" }, "votes"],
+  ["chances", { suite: "balance/uniform-random", verdict: "holds" }, "asLikelyAsWeighted"],
+  ["starves", { suite: "balance/round-robin", verdict: "violated" }, "nobodyStarves"],
+])("resumes a search of 0.20.0 under the names with which it started: %s", (name, result, property) => {
+  const resumed = touchstoneIn(renamed, "resume", join("checkpoints", name), "--threads", "2")
+  expect(resumed).toMatchObject({ ...result, asExpected: true })
+  expect(resumed.properties).toContainEqual(expect.objectContaining({ name: property, verdict: result.verdict }))
+  expect(readdirSync(join(renamed, "checkpoints", name))).not.toContain(SET_ASIDE)
+})

@@ -138,7 +138,7 @@ describe("arbitrary command-line arguments", () => {
   it.each([
     [["check", "consensus", "--set", "values=100000"], /the domain of range\(1, 100000\) cannot be enumerated/],
     [
-      ["check", "paxos/2-ballots", "--set", "acceptors=40"],
+      ["check", "tla/paxos/2-ballots", "--set", "acceptors=40"],
       /the domain of subsets of 21 of 40 members cannot be enumerated/,
     ],
     [["check", "consensus", "--set", "__proto__=1"], /unknown constant __proto__; expected one of: values/],

@@ -13,6 +13,7 @@ import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedTexts } from "../load/module-loader.ts"
 import { built } from "../load/selection.ts"
 import { planAt } from "../load/sized-selection.ts"
+import { type FormerNames, modelNamed } from "../resume/former-names.ts"
 import { UsageError } from "../usage-error.ts"
 
 /** Identifies a configuration by the command-line selection and its index in that selection. */
@@ -23,6 +24,8 @@ export interface Position {
   readonly size?: number | undefined
   readonly isResumed?: boolean
   readonly position: number
+  /** The names that properties have in the checkpoint that is resumed. */
+  readonly names?: FormerNames
   /** The properties that are left out, because the checkpoint that is resumed does not have them. */
   readonly omitted?: ReadonlyArray<string>
   /** The digests of the user's files when the main search thread loaded them. */
@@ -31,7 +34,7 @@ export interface Position {
 
 /** Loads the model at a position. */
 export const load = (
-  { all, isResumed, omitted = [], position, set, size, targets, texts }: Position,
+  { all, isResumed, names = {}, omitted = [], position, set, size, targets, texts }: Position,
 ): Promise<AnyModel | undefined> =>
   Effect.runPromise(Effect.gen(function*() {
     const suites = yield* suitesFor(targets)
@@ -40,5 +43,5 @@ export const load = (
     const [changed] = [...texts].find(([path, text]) => (loadedTexts.get(path) ?? text) !== text) ?? []
     if (changed !== undefined) return yield* new UsageError(`${changed} has changed since the check started`)
     const one = planned[position]
-    return one && withoutProperties((yield* built(one)).model, omitted)
+    return one && withoutProperties(modelNamed((yield* built(one)).model, names), omitted)
   }))

@@ -151,8 +151,8 @@ interface Arguments {
 }
 
 /**
- * Replaces folders and patterns with their model files, and families with their suites. A suite's name or alias takes
- * precedence over a folder (write `./consensus` for the folder), and a folder over a family.
+ * Replaces folders and patterns with their model files, and families with their suites. A suite's full or common name
+ * takes precedence over a folder (write `./raft` for the folder), and a folder over a short name or a family.
  * Test files are skipped if other files are given too, as after shell expansion.
  *
  * @returns the expanded arguments. Fails with {@link UsageError} if a folder or pattern has no model file, or, under

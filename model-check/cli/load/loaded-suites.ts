@@ -9,7 +9,7 @@ import { isSuite, type Suite } from "../../suite-definition/suite.ts"
 import { withoutAudits } from "../../suites/audit-exemption.ts"
 import { companionsOf } from "../../suites/core-selection.ts"
 import { isPathLike } from "./argument.ts"
-import { fallbackFor } from "./suite-names.ts"
+import { spelledOut } from "./suite-names.ts"
 
 const FOLDER = new URL("../../suites/", import.meta.url)
 
@@ -30,7 +30,7 @@ export const allSuites: Effect.Effect<ReadonlyArray<Suite>> = Effect.promise(asy
  */
 export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<ReadonlyArray<Suite>> => {
   if (targets.length === 0) return allSuites
-  const named = targets.filter((target) => !isPathLike(target))
+  const named = targets.filter((target) => !isPathLike(target)).map(spelledOut)
   if (named.length === 0) return Effect.succeed([])
   if (named.some((target) => target.endsWith("/"))) return allSuites
   const files = readdirSync(FOLDER, { encoding: "utf8", recursive: true })
@@ -42,10 +42,7 @@ export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<Readonl
       Array.from(new Set(meant.flat()), (file) => import(new URL(file, FOLDER).href) as Promise<object>),
     )
     return modules.flatMap((module) => Object.values(module).filter(isSuite)).map(withoutAudits)
-  }).pipe(Effect.flatMap((suites) => {
-    const missing = named.flatMap((target) => fallbackFor(suites, target) ?? []).filter((name) => !named.includes(name))
-    return missing.length === 0 ? Effect.succeed(suites) : suitesFor([...named, ...missing])
-  }))
+  })
 }
 
 /** Loads the companions of a core protocol's suite. Any other suite has none. */

@@ -43,10 +43,10 @@ const { again, modelWith, violating } = balancing(
   }),
   [balancerProperties, {
     accounted,
-    onlyItsKeysMove: minimalDisruption,
-    everybodyHasKeys: everyBackendHasKeys,
+    minimalDisruption,
+    everyBackendHasKeys,
     firstClockwise,
-    nobodyStarves: noBackendStarves,
+    noBackendStarves,
   }, (balanced, { percent }) => ({
     givenWithinBound: assignedWithinBound(balanced, percent),
     alwaysWithinBound: alwaysWithinBound(balanced, percent),
@@ -57,8 +57,8 @@ const { again, modelWith, violating } = balancing(
 const withoutBound = { balancer: consistentHashing({ points: POINTS }) }
 const unbounded = modelWith({ ...withoutBound, events: ["fail", "die", "join"] }, balancerProperties, {
   accounted,
-  onlyItsKeysMove: minimalDisruption,
-  everybodyHasKeys: everyBackendHasKeys,
+  minimalDisruption,
+  everyBackendHasKeys,
   firstClockwise,
 })
 
@@ -78,7 +78,6 @@ const base = { backends: 3, keys: 3, inFlight: 4, percent: 125 }
 export const consistentHashingSuite: Suite = suite({
   name: "balance/consistent-hashing",
   page: consistentHashingPage,
-  aliases: ["consistent-hashing"],
   description: "Consistent hashing with bounded loads, while backends join, leave, become unhealthy and crash",
   source: "Mirrokni, Thorup and Zadimoghaddam, Consistent hashing with bounded loads (2016)",
   constants,
@@ -90,7 +89,7 @@ export const consistentHashingSuite: Suite = suite({
     }),
     holds("all-keys-asked", "No faults; no bound", {
       constants: { ...base, keys: 12, inFlight: 1, percent: 100 }, ignores: ["percent"],
-      model: modelWith(withoutBound, { nobodyStarves: noBackendStarves }),
+      model: modelWith(withoutBound, { noBackendStarves }),
     }),
     holds("bounded-2", "Servers leave, rejoin, become unhealthy and crash; with a bound", {
       constants: { ...base, backends: 2, inFlight: 5 }, model: bounded,
@@ -110,14 +109,14 @@ export const consistentHashingSuite: Suite = suite({
     }),
     // The claim that only the keys of an added or removed backend move, for a balancer with a bound.
     violating("full-moves", "A server becomes unhealthy, with a bound", {
-      constants: { ...base, keys: 12 }, scenario: { events: ["fail"] }, violates: "onlyItsKeysMove", steps: 2,
+      constants: { ...base, keys: 12 }, scenario: { events: ["fail"] }, violates: "minimalDisruption", steps: 2,
     }),
     // The load bound, for a balancer without one: all requests have the same hot key.
     violating("no-bound", "All requests have the same key; no bound", {
       constants: { ...base, keys: 1 }, scenario: withoutBound, violates: "givenWithinBound", steps: 2,
     }),
     violating("one-key-asked", "The same key is requested forever", {
-      constants: { ...base, keys: 1 }, scenario: withoutBound, violates: "nobodyStarves", steps: 2,
+      constants: { ...base, keys: 1 }, scenario: withoutBound, violates: "noBackendStarves", steps: 2,
       ignores: ["percent"],
     }),
     violating(
@@ -162,7 +161,7 @@ export const consistentHashingSuite: Suite = suite({
       "sabotage-remainder",
       "The hash modulo the backend count selects the backend, so almost all keys move on each change",
       {
-        constants: { ...base, keys: 12 }, violates: "onlyItsKeysMove", steps: 1,
+        constants: { ...base, keys: 12 }, violates: "minimalDisruption", steps: 1,
         scenario: {
           events: ["fail"],
           change: ({ choose }) => ({
@@ -189,10 +188,10 @@ export const consistentHashingSuite: Suite = suite({
     }),
     violating("sabotage-off-by-one", "The last backend is never considered", {
       constants: { ...base, keys: 12, inFlight: 1, percent: 100 }, scenario: { ...withoutBound, change: offByOne },
-      violates: "nobodyStarves", steps: 4,
+      violates: "noBackendStarves", steps: 4,
     }),
     again("sabotage-remainder-1", "The hash modulo the backend count selects the backend, with one request at a time", {
-      repeats: "sabotage-remainder", constants: { inFlight: 1, percent: 100 }, violates: "onlyItsKeysMove", steps: 1,
+      repeats: "sabotage-remainder", constants: { inFlight: 1, percent: 100 }, violates: "minimalDisruption", steps: 1,
     }),
     again(
       "sabotage-remainder-off-the-ring",
@@ -200,7 +199,7 @@ export const consistentHashingSuite: Suite = suite({
       { repeats: "sabotage-remainder-1", violates: "firstClockwise", steps: 0 },
     ),
     again("sabotage-off-by-one-keyless", "The last backend is never considered, so it owns no key", {
-      repeats: "sabotage-off-by-one", violates: "everybodyHasKeys", steps: 0,
+      repeats: "sabotage-off-by-one", violates: "everyBackendHasKeys", steps: 0,
     }),
   ],
 })

@@ -66,7 +66,6 @@ const base = { unhealthyThreshold: 2, healthyThreshold: 3 }
 export const envoyHealthCheckSuite: Suite = suite({
   name: "balance/envoy-health-check",
   page: envoyHealthCheckPage,
-  aliases: ["envoy-health-check"],
   description: "Health checks that act immediately on an unexpected response, and count transient failures",
   source: "The documentation of Envoy: health checking",
   constants,

@@ -54,7 +54,6 @@ const ejectedLate = (constants: Constants): AnyModel => modelOf(constants, least
 export const failingFastSuite: Suite = suite({
   name: "balance/failing-fast",
   page: failingFastPage,
-  aliases: ["failing-fast"],
   description: "A backend that fails immediately looks idle, and attracts all requests",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 20, Load balancing in the datacenter",
   constants,

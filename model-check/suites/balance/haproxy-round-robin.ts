@@ -30,16 +30,16 @@ const { modelWith, violating } = balancing(
     inFlight: 1,
     window: "anybody",
   }),
-  [balancerProperties, { proportionally, nobodyStarves: noBackendStarves }],
+  [balancerProperties, { proportionally, noBackendStarves }],
 )
 
 /** No membership or health changes. */
-const stable = modelWith({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
+const stable = modelWith({}, balancerProperties, { proportionally, noBackendStarves })
 
 /**
  * Churn starves no backend: a rejoining one is scheduled up to one interval ahead, behind those that are already due.
  */
-const othersRejoin = modelWith({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
+const othersRejoin = modelWith({ events: ["join"], window: undefined }, { noBackendStarves })
 
 /** Checks only proportional shares, under the given backend events. */
 const sharesAlone = (...events: ReadonlyArray<"fail">) => modelWith({ events }, { proportionally })
@@ -48,7 +48,6 @@ const sharesAlone = (...events: ReadonlyArray<"fail">) => modelWith({ events }, 
 export const haproxyRoundRobinSuite: Suite = suite({
   name: "balance/haproxy-round-robin",
   page: haproxyRoundRobinPage,
-  aliases: ["haproxy-round-robin"],
   description: "HAProxy's weighted round robin, while backends join, leave, become unhealthy and crash",
   source: "Tarreau, Fast Weighted Round Robin (HAProxy, 2009)",
   constants,
@@ -120,7 +119,7 @@ export const haproxyRoundRobinSuite: Suite = suite({
       },
     }),
     violating("sabotage-stands-still", "Requests are not counted, so the first due backend stays due forever", {
-      constants: { weights: [2, 1], scale: 1 }, violates: "nobodyStarves", steps: 2,
+      constants: { weights: [2, 1], scale: 1 }, violates: "noBackendStarves", steps: 2,
       scenario: {
         window: undefined,
         change: ({ choose }) => ({ choose: (state, request) => ({ ...choose(state, request, null), state }) }),

@@ -51,8 +51,8 @@ export const hashingStyle = ({ choose }: KeyRouter) => {
     },
     claims: {
       ...balancerStyle.claims,
-      onlyItsKeysMove: "only the keys of an added or removed server move",
-      everybodyHasKeys: "every server owns some keys",
+      minimalDisruption: "only the keys of an added or removed server move",
+      everyBackendHasKeys: "every server owns some keys",
     },
   } as const satisfies ProtocolNarration & { readonly claims: { readonly [property: string]: string } }
 }

@@ -173,7 +173,6 @@ const two = { ...three, backends: 2, rise: 2 }
 export const healthCheckSuite: Suite = suite({
   name: "balance/health-check",
   page: healthCheckPage,
-  aliases: ["health-check"],
   description: "Active and passive health checks, with capped ejection and panic mode",
   source: "The documentation of Envoy: health checking, outlier detection, panic threshold",
   constants,

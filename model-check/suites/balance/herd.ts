@@ -43,7 +43,6 @@ const base = { balancers: 2, backends: 2, view: "own", requests: 8 } as const
 export const herdSuite: Suite = suite({
   name: "balance/herd",
   page: herdPage,
-  aliases: ["herd"],
   description: "Several balancers with fresh, stale or local load information",
   source: "Mitzenmacher, How useful is old information? (2000)",
   constants,

@@ -41,9 +41,9 @@ const { modelWith, violating } = balancing(
     events: ["fail", "die", "join"],
   }),
   [balancerProperties, {
-    onlyItsKeysMove: minimalDisruption,
-    everybodyHasKeys: everyBackendHasKeys,
-    nobodyStarves: noBackendStarves,
+    minimalDisruption,
+    everyBackendHasKeys,
+    noBackendStarves,
   }],
 )
 
@@ -58,7 +58,6 @@ const base = { backends: 3, keys: 16, leave: "last" } as const
 export const jumpHashSuite: Suite = suite({
   name: "balance/jump-hash",
   page: jumpHashPage,
-  aliases: ["jump-hash"],
   description: "Jump hash, while backends join and leave at the end, become unhealthy and crash",
   source: "Lamping and Veach, A fast, minimal memory, consistent hash algorithm (2014)",
   constants,
@@ -68,33 +67,33 @@ export const jumpHashSuite: Suite = suite({
     holds("sick-4", "Servers become unhealthy and crash", {
       constants: { ...base, backends: 4 },
       model: modelWith({ events: ["fail", "die"] }, balancerProperties, {
-        onlyItsKeysMove: minimalDisruption,
-        everybodyHasKeys: everyBackendHasKeys,
+        minimalDisruption,
+        everyBackendHasKeys,
       }),
     }),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
     holds("all-keys-asked", "No faults", {
-      constants: base, model: modelWith({ events: [] }, { nobodyStarves: noBackendStarves }),
+      constants: base, model: modelWith({ events: [] }, { noBackendStarves }),
     }),
     lastLeaves(
       holds("anything-3", "The last server leaves and rejoins; any becomes unhealthy or crashes", {
         constants: base, covers: ["unhealthy + removed"],
         model: modelWith({}, balancerProperties, {
-          onlyItsKeysMove: minimalDisruption,
-          everybodyHasKeys: everyBackendHasKeys,
+          minimalDisruption,
+          everyBackendHasKeys,
         }),
       }),
     ),
     // A backend leaves from the middle, so the later ones are renumbered and unrelated keys move.
     violating("from-the-middle", "The first server leaves", {
-      constants: { ...base, leave: "any" }, scenario: { events: ["join"] }, violates: "onlyItsKeysMove", steps: 1,
+      constants: { ...base, leave: "any" }, scenario: { events: ["join"] }, violates: "minimalDisruption", steps: 1,
     }),
     lastLeaves(
       violating(
         "sabotage-remainder",
         "The hash modulo the backend count selects the bucket, so almost all keys move on each change",
         {
-          constants: base, violates: "onlyItsKeysMove", steps: 1,
+          constants: base, violates: "minimalDisruption", steps: 1,
           scenario: {
             change: {
               choose: (state, { candidates, key }) => ({
@@ -111,7 +110,7 @@ export const jumpHashSuite: Suite = suite({
         "sabotage-healthy-only",
         "Only healthy backends are buckets, so an unhealthy one leaves from the middle",
         {
-          constants: base, violates: "onlyItsKeysMove", steps: 1,
+          constants: base, violates: "minimalDisruption", steps: 1,
           scenario: {
             change: {
               choose: (state, request) => ({
@@ -162,12 +161,12 @@ export const jumpHashSuite: Suite = suite({
     ),
     lastLeaves(
       violating("sabotage-keyless", "All keys get the same hash", {
-        constants: base, violates: "everybodyHasKeys", steps: 0,
+        constants: base, violates: "everyBackendHasKeys", steps: 0,
         scenario: { change: { choose: (state, request) => jumpHashing.choose(state, { ...request, key: "k" }, null) } },
       }),
     ),
     violating("sabotage-off-by-one", "The last backend is never considered", {
-      constants: base, scenario: { events: [], change: offByOne }, violates: "nobodyStarves", steps: 4,
+      constants: base, scenario: { events: [], change: offByOne }, violates: "noBackendStarves", steps: 4,
     }),
   ],
 })

@@ -27,7 +27,7 @@ type Constants = ConstantsOf<typeof constants>
 
 const { modelWith, violating } = balancing(
   ({ inFlight, weights }: Constants) => ({ balancer: leastConnections, backends: weighted(weights), inFlight }),
-  [balancerProperties, { accounted, leastLoaded, nobodyStarves: noBackendStarves }],
+  [balancerProperties, { accounted, leastLoaded, noBackendStarves }],
 )
 
 const stable = modelWith({}, balancerProperties, { accounted, leastLoaded })
@@ -58,7 +58,6 @@ const base = { weights: [1, 1], inFlight: 3 } as const
 export const leastConnectionsSuite: Suite = suite({
   name: "balance/least-connections",
   page: leastConnectionsPage,
-  aliases: ["least-connections"],
   description: "Least connections, while backends join, leave, become unhealthy and crash with active requests",
   source: "Haight, Two queues in parallel (1958); the directives least_conn of nginx and leastconn of HAProxy",
   constants,
@@ -75,14 +74,14 @@ export const leastConnectionsSuite: Suite = suite({
     }),
     holds("fair-dice-1-1-1", "No faults; ties are broken by a fair random choice", {
       constants: { weights: [1, 1, 1], inFlight: 1 },
-      model: modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      model: modelWith({ fairRandom: true }, { noBackendStarves }),
     }),
     violated("silent-death", "A server crashes, and its requests are not subtracted", {
       constants: base, model: unreportedCrash, violates: "accounted", steps: 2,
     }),
     // The random choice can be the same forever.
     violating("same-for-ever", "Ties are always broken in the same way", {
-      constants: base, scenario: {}, violates: "nobodyStarves", steps: 2,
+      constants: base, scenario: {}, violates: "noBackendStarves", steps: 2,
     }),
     violating("sabotage-leak", "Completions are not counted, so past requests look active", {
       constants: base, scenario: { change: { release: (state) => state } }, violates: "accounted", steps: 2,
@@ -178,7 +177,7 @@ export const leastConnectionsSuite: Suite = suite({
     }),
     violating("sabotage-off-by-one", "The last backend is never considered", {
       constants: { ...base, inFlight: 1 }, scenario: { fairRandom: true, change: offByOne },
-      violates: "nobodyStarves", steps: 2,
+      violates: "noBackendStarves", steps: 2,
     }),
   ],
 })

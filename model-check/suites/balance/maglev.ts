@@ -34,7 +34,7 @@ type Constants = ConstantsOf<typeof constants>
 const allProperties = (balanced: BalancedSystem, { moved, size }: Constants) => ({
   ...balancerProperties(balanced),
   evenTable: evenTable(balanced),
-  everybodyHasKeys: everyBackendHasKeys(balanced),
+  everyBackendHasKeys: everyBackendHasKeys(balanced),
   fewPlacesMove: fewSlotsMove(balanced, size, moved),
   takenInTurn: slotsClaimedInTurn(balanced),
 })
@@ -47,7 +47,7 @@ const { modelWith, violating } = balancing(
     inFlight: 1,
     events: ["fail"],
   }),
-  [allProperties, { onlyItsKeysMove: minimalDisruption, nobodyStarves: noBackendStarves }],
+  [allProperties, { minimalDisruption, noBackendStarves }],
 )
 
 const base = { backends: 3, keys: 16, size: 31, moved: 0 }
@@ -56,7 +56,6 @@ const base = { backends: 3, keys: 16, size: 31, moved: 0 }
 export const maglevSuite: Suite = suite({
   name: "balance/maglev",
   page: maglevPage,
-  aliases: ["maglev"],
   description: "Maglev hashing, while backends join, leave and become unhealthy",
   source: "Eisenbud et al., Maglev: A fast and reliable software network load balancer (2016), section 3.4",
   constants,
@@ -71,11 +70,11 @@ export const maglevSuite: Suite = suite({
       constants: { ...base, backends: 4, size: 53, moved: 4 }, model: modelWith({}, allProperties),
     }),
     holds("all-keys-asked", "No faults", {
-      constants: base, model: modelWith({ events: [] }, { nobodyStarves: noBackendStarves }),
+      constants: base, model: modelWith({ events: [] }, { noBackendStarves }),
     }),
     // The claim that only the keys of an added or removed backend move.
     violating("others-move", "A server becomes unhealthy", {
-      constants: base, scenario: { events: ["fail", "join"] }, violates: "onlyItsKeysMove", steps: 1,
+      constants: base, scenario: { events: ["fail", "join"] }, violates: "minimalDisruption", steps: 1,
       ignores: ["moved"],
     }),
     // The claim that even fewer slots change owner.
@@ -138,7 +137,7 @@ export const maglevSuite: Suite = suite({
       },
     ),
     violating("sabotage-keyless", "All keys are looked up in the same slot", {
-      constants: base, violates: "everybodyHasKeys", steps: 0, ignores: ["moved"],
+      constants: base, violates: "everyBackendHasKeys", steps: 0, ignores: ["moved"],
       scenario: {
         change: ({ choose }) => ({
           choose: (state, request) => choose(state, { ...request, key: "k" }, null),
@@ -157,7 +156,7 @@ export const maglevSuite: Suite = suite({
       },
     }),
     violating("sabotage-off-by-one", "The last backend is never considered", {
-      constants: base, scenario: { events: [], change: offByOne }, violates: "nobodyStarves", steps: 5,
+      constants: base, scenario: { events: [], change: offByOne }, violates: "noBackendStarves", steps: 5,
       ignores: ["moved"],
     }),
   ],

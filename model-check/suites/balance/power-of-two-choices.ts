@@ -29,7 +29,7 @@ const allProperties = (balanced: BalancedSystem, { inFlight }: Constants) => ({
 
 const { modelWith, violating } = balancing(
   ({ backends, inFlight }: Constants) => ({ balancer: powerOfTwoChoices, backends: weighted(backends), inFlight }),
-  [allProperties, { leastLoaded, nobodyStarves: noBackendStarves }],
+  [allProperties, { leastLoaded, noBackendStarves }],
 )
 
 const all = ({ members }: CountingState) => backends(Object.fromEntries(members.map((name) => [name, 1])))
@@ -40,7 +40,6 @@ const base = { backends: 2, inFlight: 2 }
 export const powerOfTwoChoicesSuite: Suite = suite({
   name: "balance/power-of-two-choices",
   page: powerOfTwoChoicesPage,
-  aliases: ["power-of-two-choices"],
   description:
     "The power of two random choices, while backends join, leave, become unhealthy and crash with active requests",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
@@ -57,7 +56,7 @@ export const powerOfTwoChoicesSuite: Suite = suite({
     }),
     holds("fair-dice-3", "No faults; the random choice is fair", {
       constants: { backends: 3, inFlight: 1 },
-      model: modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      model: modelWith({ fairRandom: true }, { noBackendStarves }),
     }),
     // The guarantee of least connections: no backend is less loaded than the selected one.
     violating("not-the-least", "Both samples are the same server", {
@@ -65,7 +64,7 @@ export const powerOfTwoChoicesSuite: Suite = suite({
     }),
     // The random choice can be the same forever.
     violating("same-for-ever", "The random choice never varies", {
-      constants: { ...base, inFlight: 1 }, scenario: {}, violates: "nobodyStarves", steps: 2,
+      constants: { ...base, inFlight: 1 }, scenario: {}, violates: "noBackendStarves", steps: 2,
     }),
     violating("sabotage-first-of-two", "The first sample is always selected, which is uniform random", {
       constants: base, violates: "fullestAvoided", steps: 1,
@@ -106,7 +105,7 @@ export const powerOfTwoChoicesSuite: Suite = suite({
     }),
     violating("sabotage-off-by-one", "The last backend is never considered", {
       constants: { backends: 3, inFlight: 1 }, scenario: { fairRandom: true, change: offByOne },
-      violates: "nobodyStarves", steps: 4,
+      violates: "noBackendStarves", steps: 4,
     }),
   ],
 })

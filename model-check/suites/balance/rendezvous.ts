@@ -28,16 +28,16 @@ const { modelWith, violating } = balancing(
     events: ["fail", "die", "join"],
   }),
   [balancerProperties, {
-    onlyItsKeysMove: minimalDisruption,
-    everybodyHasKeys: everyBackendHasKeys,
+    minimalDisruption,
+    everyBackendHasKeys,
     highestScore,
-    nobodyStarves: noBackendStarves,
+    noBackendStarves,
   }],
 )
 
 const allEvents = modelWith({}, balancerProperties, {
-  onlyItsKeysMove: minimalDisruption,
-  everybodyHasKeys: everyBackendHasKeys,
+  minimalDisruption,
+  everyBackendHasKeys,
   highestScore,
 })
 
@@ -47,7 +47,6 @@ const base = { backends: 3, keys: 12 }
 export const rendezvousSuite: Suite = suite({
   name: "balance/rendezvous",
   page: rendezvousPage,
-  aliases: ["rendezvous"],
   description: "Rendezvous hashing, while backends join, leave, become unhealthy and crash",
   source: "Thaler and Ravishankar, Using name-based mappings to increase hit rates (1998)",
   constants,
@@ -62,13 +61,13 @@ export const rendezvousSuite: Suite = suite({
     }),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
     holds("all-keys-asked", "No faults", {
-      constants: base, model: modelWith({ events: [] }, { nobodyStarves: noBackendStarves }),
+      constants: base, model: modelWith({ events: [] }, { noBackendStarves }),
     }),
     violating(
       "sabotage-remainder",
       "The hash modulo the backend count selects the backend, so almost all keys move on each change",
       {
-        constants: base, violates: "onlyItsKeysMove", steps: 1,
+        constants: base, violates: "minimalDisruption", steps: 1,
         scenario: {
           change: {
             choose: (state, { candidates, key }) => ({
@@ -84,7 +83,7 @@ export const rendezvousSuite: Suite = suite({
       "Scores are computed from list positions instead of names, " +
         "so removing a backend changes the scores of the others",
       {
-        constants: base, violates: "onlyItsKeysMove", steps: 1,
+        constants: base, violates: "minimalDisruption", steps: 1,
         scenario: {
           change: {
             choose: (state, request) => {
@@ -97,7 +96,7 @@ export const rendezvousSuite: Suite = suite({
       },
     ),
     violating("sabotage-keyless", "The score ignores the key, so one backend owns all keys", {
-      constants: base, violates: "everybodyHasKeys", steps: 0,
+      constants: base, violates: "everyBackendHasKeys", steps: 0,
       scenario: { change: { choose: (state, request) => rendezvous.choose(state, { ...request, key: "k" }, null) } },
     }),
     violating("sabotage-lowest", "The lowest score wins", {
@@ -139,7 +138,7 @@ export const rendezvousSuite: Suite = suite({
       },
     }),
     violating("sabotage-off-by-one", "The last backend is never considered", {
-      constants: base, scenario: { events: [], change: offByOne }, violates: "nobodyStarves", steps: 4,
+      constants: base, scenario: { events: [], change: offByOne }, violates: "noBackendStarves", steps: 4,
     }),
   ],
 })

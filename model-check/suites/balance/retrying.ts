@@ -53,7 +53,6 @@ const base = { clients: 4, retries: 3, cancels: false, more: 0 }
 export const retryingSuite: Suite = suite({
   name: "balance/retrying",
   page: retryingPage,
-  aliases: ["retrying"],
   description: "Clients that retry against a slow backend while their first attempts are still running",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing cascading failures",
   constants,

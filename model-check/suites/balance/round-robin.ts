@@ -27,11 +27,11 @@ const { modelWith, violating } = balancing(
     inFlight,
     window: "itself",
   }),
-  [balancerProperties, { drained, evenly, nobodyStarves: noBackendStarves }],
+  [balancerProperties, { drained, evenly, noBackendStarves }],
 )
 
 const fair = (...events: ReadonlyArray<"fail" | "die">) =>
-  modelWith({ events }, balancerProperties, { evenly, nobodyStarves: noBackendStarves })
+  modelWith({ events }, balancerProperties, { evenly, noBackendStarves })
 const joining = (absent: ReadonlyArray<string>, ...events: ReadonlyArray<"fail" | "die" | "join">) =>
   modelWith({ events, absent }, balancerProperties, { evenly })
 
@@ -43,7 +43,6 @@ const base = { backends: 3, inFlight: 1 }
 export const roundRobinSuite: Suite = suite({
   name: "balance/round-robin",
   page: roundRobinPage,
-  aliases: ["round-robin"],
   description: "Round robin, while backends join, leave, become unhealthy and crash with active requests",
   // The algorithm is folklore.
   source: "",
@@ -70,7 +69,7 @@ export const roundRobinSuite: Suite = suite({
       model: modelWith(
         (constants) => ({ ...draining(constants), events: ["fail"] }),
         balancerProperties,
-        { drained, evenly, nobodyStarves: noBackendStarves },
+        { drained, evenly, noBackendStarves },
       ),
     }),
     holds("weights-ignored", "The servers have different weights, and become unhealthy", {
@@ -79,7 +78,7 @@ export const roundRobinSuite: Suite = suite({
     // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin
     // repeatedly thus starve a third. Requests are not counted here, since the counts would be unbounded.
     violating("others-rejoin", "Two servers leave and rejoin repeatedly", {
-      constants: base, scenario: { events: ["join"], window: undefined }, violates: "nobodyStarves", steps: 8,
+      constants: base, scenario: { events: ["join"], window: undefined }, violates: "noBackendStarves", steps: 8,
     }),
     // The rotation restarts after each membership change, so churn sends all requests to the first backend.
     violating("restarts", "The rotation restarts after each change", {
@@ -122,7 +121,7 @@ export const roundRobinSuite: Suite = suite({
       },
     }),
     violating("sabotage-first-alone", "The first healthy backend is always selected, so the others starve", {
-      constants: base, violates: "nobodyStarves", steps: 3,
+      constants: base, violates: "noBackendStarves", steps: 3,
       scenario: {
         window: undefined,
         change: ({ choose }) => ({ choose: (state, request) => choose({ ...state, next: 0 }, request, null) }),

@@ -34,16 +34,16 @@ const { modelWith, violating } = balancing(
     inFlight: 1,
     window: "anybody",
   }),
-  [balancerProperties, { proportionally, nobodyStarves: noBackendStarves }],
+  [balancerProperties, { proportionally, noBackendStarves }],
 )
 
 /** No membership or health changes. */
-const stable = modelWith({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
+const stable = modelWith({}, balancerProperties, { proportionally, noBackendStarves })
 
 /**
  * Churn starves no backend: a rejoining one starts without credit, and a waiting one gains credit with each request.
  */
-const othersRejoin = modelWith({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
+const othersRejoin = modelWith({ events: ["join"], window: undefined }, { noBackendStarves })
 
 /** Backends become unhealthy and recover, with the claim that the shares hold immediately afterwards. */
 const sharesAfterRecovery = modelWith({ events: ["fail"] }, { proportionally })
@@ -65,7 +65,6 @@ const totalOfAll = (balancer: Balancer<State, null>, total: number): Partial<Bal
 export const smoothWeightedRoundRobinSuite: Suite = suite({
   name: "balance/smooth-weighted-round-robin",
   page: smoothWeightedRoundRobinPage,
-  aliases: ["smooth-weighted-round-robin"],
   description: "Smooth weighted round robin, while backends join, leave, become unhealthy and crash",
   source: "Dounin, Upstream: smooth weighted round-robin balancing (nginx, 2012)",
   constants,
@@ -164,7 +163,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
       "sabotage-owed-nothing",
       "Credit is not tracked, so the first of the heaviest backends receives every request",
       {
-        constants: { weights: [2, 1] }, violates: "nobodyStarves", steps: 2,
+        constants: { weights: [2, 1] }, violates: "noBackendStarves", steps: 2,
         scenario: {
           window: undefined,
           change: ({ choose }) => ({ choose: (state, request) => ({ ...choose(state, request, null), state }) }),

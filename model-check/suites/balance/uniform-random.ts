@@ -27,17 +27,17 @@ const { modelWith, violating } = balancing(
     events: ["fail"],
   }),
   [balancerProperties, {
-    asLikelyAsWeighted: probabilityMatchesWeight,
+    probabilityMatchesWeight,
     drained,
     evenly,
-    nobodyStarves: noBackendStarves,
+    noBackendStarves,
   }],
 )
 
 /** Backends join, leave, become unhealthy and crash. */
 const allEvents = modelWith({ events: ["fail", "die", "join"] }, balancerProperties, {
-  asLikelyAsWeighted: probabilityMatchesWeight,
-  thrownAsLikely: samplingMatchesDistribution,
+  probabilityMatchesWeight,
+  samplingMatchesDistribution,
 })
 
 /** The scenario for starvation freedom, which holds only if the random choice is fair. */
@@ -47,7 +47,6 @@ const livenessScenario = { inFlight: 1, events: [] }
 export const uniformRandomSuite: Suite = suite({
   name: "balance/uniform-random",
   page: uniformRandomPage,
-  aliases: ["uniform-random"],
   description: "Uniform random selection, while backends join, leave, become unhealthy and crash",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
@@ -62,14 +61,14 @@ export const uniformRandomSuite: Suite = suite({
     }),
     holds("fair-dice", "No faults; the random choice is fair", {
       constants: { backends: 3 },
-      model: modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      model: modelWith({ ...livenessScenario, fairRandom: true }, { noBackendStarves }),
     }),
     holds("drained", "A further server has weight 0; servers leave, rejoin and become unhealthy", {
       constants: { backends: 2 },
       model: modelWith(
         (constants) => ({ ...draining(constants), events: ["fail", "join"] }),
         balancerProperties,
-        { asLikelyAsWeighted: probabilityMatchesWeight, drained },
+        { probabilityMatchesWeight, drained },
       ),
     }),
     holds("weights-ignored", "The servers have different weights, and become unhealthy", {
@@ -80,10 +79,10 @@ export const uniformRandomSuite: Suite = suite({
       constants: { backends: 2 }, scenario: { events: [], window: "itself" }, violates: "evenly", steps: 2,
     }),
     violating("same-for-ever", "The random choice never varies", {
-      constants: { backends: 2 }, scenario: livenessScenario, violates: "nobodyStarves", steps: 2,
+      constants: { backends: 2 }, scenario: livenessScenario, violates: "noBackendStarves", steps: 2,
     }),
     violating("sabotage-remainder", "A random byte modulo the backend count favours the first backends", {
-      constants: { backends: 3 }, violates: "asLikelyAsWeighted", steps: 0,
+      constants: { backends: 3 }, violates: "probabilityMatchesWeight", steps: 0,
       scenario: {
         change: {
           chances: (_, { candidates }) =>
@@ -129,7 +128,7 @@ export const uniformRandomSuite: Suite = suite({
     ),
     violating("sabotage-off-by-one", "The last backend is never considered", {
       constants: { backends: 2 }, scenario: { ...livenessScenario, fairRandom: true, change: offByOne },
-      violates: "nobodyStarves", steps: 2,
+      violates: "noBackendStarves", steps: 2,
     }),
     violating("sabotage-zero-is-default", "A weight of 0 is taken for a missing one, and replaced by 1", {
       constants: { backends: 1 }, scenario: (constants) => ({ ...draining(constants), change: zeroIsDefault }),

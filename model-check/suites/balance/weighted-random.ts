@@ -26,16 +26,16 @@ const { modelWith, violating } = balancing(
     events: ["fail"],
   }),
   [balancerProperties, {
-    asLikelyAsWeighted: probabilityMatchesWeight,
+    probabilityMatchesWeight,
     proportionally,
-    nobodyStarves: noBackendStarves,
+    noBackendStarves,
   }],
 )
 
 /** Backends join, leave, become unhealthy and crash. */
 const allEvents = modelWith({ events: ["fail", "die", "join"] }, balancerProperties, {
-  asLikelyAsWeighted: probabilityMatchesWeight,
-  thrownAsLikely: samplingMatchesDistribution,
+  probabilityMatchesWeight,
+  samplingMatchesDistribution,
 })
 
 /** The scenario for starvation freedom, which holds only if the random choice is fair. */
@@ -45,7 +45,6 @@ const livenessScenario = { inFlight: 1, events: [] }
 export const weightedRandomSuite: Suite = suite({
   name: "balance/weighted-random",
   page: weightedRandomPage,
-  aliases: ["weighted-random"],
   description: "Weighted random selection, while backends join, leave, become unhealthy and crash",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
@@ -60,24 +59,24 @@ export const weightedRandomSuite: Suite = suite({
     }),
     holds("fair-dice-2-1-0", "No faults; the random choice is fair", {
       constants: { weights: [2, 1, 0] },
-      model: modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      model: modelWith({ ...livenessScenario, fairRandom: true }, { noBackendStarves }),
     }),
     // The guarantee of smooth weighted round robin: every backend is close to its share in every window.
     violating("far-off", "The lighter server is picked three times", {
       constants: { weights: [2, 1] }, scenario: { events: [], window: "anybody" }, violates: "proportionally", steps: 4,
     }),
     violating("same-for-ever", "The random choice never varies", {
-      constants: { weights: [2, 1] }, scenario: livenessScenario, violates: "nobodyStarves", steps: 2,
+      constants: { weights: [2, 1] }, scenario: livenessScenario, violates: "noBackendStarves", steps: 2,
     }),
     violating("sabotage-unweighted", "The weights are ignored", {
       constants: { weights: [2, 1] }, scenario: { change: { chances: uniformRandom.chances } },
-      violates: "asLikelyAsWeighted", steps: 0,
+      violates: "probabilityMatchesWeight", steps: 0,
     }),
     violating(
       "sabotage-next-in-line",
       "The choice is made among all members, and an unhealthy pick passes the request to its successor",
       {
-        constants: { weights: [1, 1, 1] }, violates: "asLikelyAsWeighted", steps: 1,
+        constants: { weights: [1, 1, 1] }, violates: "probabilityMatchesWeight", steps: 1,
         scenario: {
           change: {
             chances: ({ members }, request) => {
@@ -99,7 +98,7 @@ export const weightedRandomSuite: Suite = suite({
     }),
     violating("sabotage-off-by-one", "The last backend is never considered", {
       constants: { weights: [2, 1] }, scenario: { ...livenessScenario, fairRandom: true, change: offByOne },
-      violates: "nobodyStarves", steps: 2,
+      violates: "noBackendStarves", steps: 2,
     }),
     violating("sabotage-blind", "The choice is made among all members, including unhealthy ones", {
       constants: { weights: [2, 1] }, violates: "onlyHealthy", steps: 2,

@@ -239,7 +239,6 @@ const isErased = ({ life }: AnyState): boolean => life === "forgotten"
 export const presumedAbortSuite: Suite = suite({
   name: "commit/presumed-abort",
   page: presumedAbortPage,
-  aliases: ["presumed-abort"],
   description: "Presumed abort with crashes that lose unforced log records",
   source:
     "Mohan, Lindsay and Obermarck, Transaction Management in the R* Distributed Database Management System (1986)",

@@ -165,7 +165,6 @@ const ALL_FEATURES = "termination + duplication + crashStop + crashRecovery"
 export const threePhaseCommitSuite: Suite = suite({
   name: "commit/three-phase-commit",
   page: threePhaseCommitPage,
-  aliases: ["three-phase-commit", "3pc"],
   description:
     "Three-phase commit and its termination protocol, with fail-stop processes and with its assumptions violated",
   unreachable: {

@@ -83,7 +83,6 @@ const replaying = { ...leadingAgain, servers: 1, requests: 2 }
 export const multiPaxosSuite: Suite = suite({
   name: "consensus/multi-paxos",
   page: multiPaxosPage,
-  aliases: ["multi-paxos"],
   description: "Multi-Paxos servers that replicate a counter, and clients that increment it",
   source:
     "Lamport, Paxos made simple (2001), section 3; van Renesse and Altinbuken, Paxos made moderately complex (2015)",

@@ -71,7 +71,6 @@ const WALKS = { walks: 200, depth: 80 }
 export const databaseLockSuite: Suite = suite({
   name: "lock/database-lock",
   page: databaseLockPage,
-  aliases: ["database-lock"],
   description: "Database locks over connections that can drop",
   source:
     "Gray and Reuter, Transaction Processing: Concepts and Techniques (1993), and the documentation of PostgreSQL",

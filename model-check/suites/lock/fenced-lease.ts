@@ -147,7 +147,6 @@ const allFaults = modelWith({ fencing: "all", loss: 1, faults: { crashRecovery: 
 export const fencedLeaseSuite: Suite = suite({
   name: "lock/fenced-lease",
   page: fencedLeasePage,
-  aliases: ["fenced-lease"],
   description: "A lease with a fencing token, with and without a resource that checks it",
   source: "Kleppmann, How to do distributed locking (2016), and Burrows, The Chubby lock service (2006)",
   constants,

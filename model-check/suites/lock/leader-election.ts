@@ -192,7 +192,6 @@ const partitionAndCrashes = (loss: number) =>
 export const leaderElectionSuite: Suite = suite({
   name: "lock/leader-election",
   page: leaderElectionPage,
-  aliases: ["leader-election"],
   description: "Leader election with a renewable lease in a shared record",
   source: "the package leaderelection of client-go, and Gray and Cheriton, Leases (1989)",
   constants,

@@ -84,7 +84,6 @@ const sharedRequestSet = { ...all, requestSets: "the first 2" } as const
 export const maekawaSuite: Suite = suite({
   name: "lock/maekawa",
   page: maekawaPage,
-  aliases: ["maekawa"],
   description: "Mutual exclusion in which each node needs the permission of its request set",
   source: "Maekawa, A √N algorithm for mutual exclusion in decentralized systems (1985)",
   constants,

@@ -133,7 +133,6 @@ const contended = { updates: [1, 1, 1, 1, 1, 1], maxAttempts: 6 } as const
 export const optimisticLockSuite: Suite = suite({
   name: "lock/optimistic-lock",
   page: optimisticLockPage,
-  aliases: ["optimistic-lock"],
   description: "Clients that update a record with compare-and-set instead of a lock",
   source: "Kung and Robinson, On Optimistic Methods for Concurrency Control (1981)",
   constants,

@@ -77,7 +77,6 @@ const statement = { ...session, pooling: "statement", lock: "transaction" } as c
 export const pooledLockSuite: Suite = suite({
   name: "lock/pooled-lock",
   page: pooledLockPage,
-  aliases: ["pooled-lock"],
   description: "PostgreSQL advisory locks behind a connection pool",
   source: "the documentation of PostgreSQL and of PgBouncer",
   constants,

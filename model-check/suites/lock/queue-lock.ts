@@ -100,7 +100,6 @@ const allFaults = omitting(
 export const queueLockSuite: Suite = suite({
   name: "lock/queue-lock",
   page: queueLockPage,
-  aliases: ["queue-lock"],
   description: "ZooKeeper's lock recipe: a queue of ephemeral sequential nodes",
   source:
     "Hunt, Konar, Junqueira and Reed, ZooKeeper: wait-free coordination for internet-scale systems (2010), and ZooKeeper's recipe",

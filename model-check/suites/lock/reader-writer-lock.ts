@@ -88,7 +88,6 @@ const allFaults = modelWith(
 export const readerWriterLockSuite: Suite = suite({
   name: "lock/reader-writer-lock",
   page: readerWriterLockPage,
-  aliases: ["reader-writer-lock"],
   description: "Readers and writers that share a lock, with leases",
   source:
     "Courtois, Heymans and Parnas, Concurrent control with “readers” and “writers” (1971), and Gray and Cheriton, Leases (1989)",

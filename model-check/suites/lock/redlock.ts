@@ -208,7 +208,6 @@ const twoNodesFail = omitting(
 export const redlockSuite: Suite = suite({
   name: "lock/redlock",
   page: redlockPage,
-  aliases: ["redlock"],
   description: "Redlock, and the claims of the 2016 debate about its safety",
   source:
     "the documentation of Redis, Distributed Locks with Redis; Kleppmann, How to do distributed locking (2016); Antirez, Is Redlock safe? (2016)",

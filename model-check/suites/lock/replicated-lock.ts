@@ -100,7 +100,6 @@ const allFaults = (further: Scenario["faults"] = {}) =>
 export const replicatedLockSuite: Suite = suite({
   name: "lock/replicated-lock",
   page: replicatedLockPage,
-  aliases: ["replicated-lock"],
   description: "A lock server that fails over to its replica, with asynchronous and synchronous replication",
   source: "the documentation of Redis, Distributed Locks with Redis",
   constants,

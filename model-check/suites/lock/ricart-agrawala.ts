@@ -56,7 +56,6 @@ const base = { nodes: 2, entries: 1 }
 export const ricartAgrawalaSuite: Suite = suite({
   name: "lock/ricart-agrawala",
   page: ricartAgrawalaPage,
-  aliases: ["ricart-agrawala"],
   description: "Mutual exclusion in which each node needs the permission of all others",
   source: "Ricart and Agrawala, An optimal algorithm for mutual exclusion in computer networks (1981)",
   constants,

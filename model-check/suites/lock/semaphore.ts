@@ -128,7 +128,6 @@ const allFaults = modelWith(faulty, safety, sharedLockWaits, { noDeadlock })
 export const semaphoreSuite: Suite = suite({
   name: "lock/semaphore",
   page: semaphorePage,
-  aliases: ["semaphore"],
   description: "Clients that acquire permits of a semaphore, with leases",
   source: "Dijkstra, Cooperating sequential processes (1965), and Gray and Cheriton, Leases (1989)",
   constants,

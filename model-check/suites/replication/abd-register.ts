@@ -147,7 +147,6 @@ const readerCrashes = { ...two, reads: 2, crashes: 1, crashing: "readers" } as c
 export const abdRegisterSuite: Suite = suite({
   name: "replication/abd-register",
   page: abdRegisterPage,
-  aliases: ["abd-register"],
   description: "A linearizable register on quorums, without consensus, for one or several writers",
   source:
     "Attiya, Bar-Noy and Dolev, Sharing memory robustly in message-passing systems (1995); Lynch and Shvartsman (1997)",

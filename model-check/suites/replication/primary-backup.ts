@@ -181,7 +181,6 @@ const restartsWithout = (tag: string): Change => ({
 export const primaryBackupSuite: Suite = suite({
   name: "replication/primary-backup",
   page: primaryBackupPage,
-  aliases: ["primary-backup"],
   description:
     "A register or counter replicated by a primary and its backups, with a view service that appoints the primary",
   source:

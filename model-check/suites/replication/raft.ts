@@ -87,7 +87,6 @@ const four = { ...changing, servers: 4, members: 4 }
 export const raftSuite: Suite = suite({
   name: "replication/raft",
   page: raftPage,
-  aliases: ["raft"],
   description: "Raft's elections, log replication and membership changes, as an abstract model without messages",
   source:
     "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), and Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 4",

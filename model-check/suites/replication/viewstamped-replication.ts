@@ -128,7 +128,6 @@ const laterViewEvents = ["r1", "r2", "r3", "r4", "r5"].flatMap((replica) => [
 /** The suite `replication/viewstamped-replication`. */
 export const viewstampedReplicationSuite: Suite = suite({
   name: "replication/viewstamped-replication",
-  aliases: ["viewstamped-replication"],
   description:
     "A register or counter replicated by Viewstamped Replication, whose diskless recovery is unsafe as published",
   source:

@@ -63,7 +63,6 @@ const lockOnFifo = (storesWaiting: boolean) => () => {
 /** The suite `service/choreographed-saga`. */
 export const choreographedSagaSuite: Suite = suite({
   name: "service/choreographed-saga",
-  aliases: ["choreographed-saga"],
   page: choreographedSagaPage,
   description: "An order across services that react to each other's events, without an orchestrator",
   source: "Richardson, Microservices Patterns (2018), chapter 4",

@@ -133,7 +133,6 @@ const crossed: Scenario = {
 /** The suite `service/saga-isolation`. */
 export const sagaIsolationSuite: Suite = suite({
   name: "service/saga-isolation",
-  aliases: ["saga-isolation"],
   description: "Dirty reads and lost updates between concurrent sagas, and their countermeasures",
   source: "Richardson, Microservices Patterns (2018), chapter 4",
   page: sagaIsolationPage,

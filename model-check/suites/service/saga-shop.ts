@@ -57,7 +57,6 @@ const base = { books: 1, money: 1, crashes: 0 }
 export const sagaShopSuite: Suite = suite({
   name: "service/saga-shop",
   page: sagaShopPage,
-  aliases: ["saga-shop"],
   description: "An order that commits locally, and is then completed or compensated by a saga",
   source: "Richardson, Microservices Patterns (2018), chapters 3 and 4",
   constants,

@@ -124,7 +124,6 @@ const allVariants: Scenario = {
 /** The suite `service/saga`. */
 export const sagaSuite: Suite = suite({
   name: "service/saga",
-  aliases: ["saga"],
   page: sagaPage,
   description: "An order across several services that completes or is compensated, without distributed locks",
   source: "Garcia-Molina and Salem, Sagas (1987); Richardson, Microservices Patterns (2018), chapter 4",

@@ -216,7 +216,6 @@ const answersEarly: Change = {
 export const shopSuite: Suite = suite({
   name: "service/shop",
   page: shopPage,
-  aliases: ["shop", "microservices"],
   description: "Orders, inventory and payments as microservices that survive the failure of any one server",
   source: "Gray, Notes on Data Base Operating Systems (1978)",
   constants,

@@ -31,7 +31,6 @@ const locksBlindly = ({ threads }: Constants): Model<IncrementLock> =>
 export const incrementLockSuite: Suite = suite({
   name: "stateright/increment-lock",
   page: incrementLockPage,
-  aliases: ["increment-lock"],
   description: "Threads increment a shared counter under a lock",
   source: "the public example increment_lock.rs of Stateright",
   constants,

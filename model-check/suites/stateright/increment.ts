@@ -28,7 +28,6 @@ const withNothingLost = ({ threads }: Constants): Model<Increment> =>
 export const incrementSuite: Suite = suite({
   name: "stateright/increment",
   page: incrementPage,
-  aliases: ["increment"],
   description: "Threads increment a shared counter without a lock",
   source: "the public example increment.rs of Stateright",
   constants,

@@ -42,7 +42,6 @@ const answersIgnored = (given: Constants): AnyModel =>
 export const linearizableRegisterSuite: Suite = suite({
   name: "stateright/linearizable-register",
   page: linearizableRegisterPage,
-  aliases: ["linearizable-register"],
   description: "Clients write and read a register that servers replicate without consensus",
   source: "the public example linearizable-register.rs of Stateright",
   constants,

@@ -48,7 +48,6 @@ const promiseBroken = ({ clients }: Constants): AnyModel =>
 export const paxosRegisterSuite: Suite = suite({
   name: "stateright/paxos-register",
   page: paxosRegisterPage,
-  aliases: ["paxos-register"],
   description: "Clients write and read a register that three servers replicate with Paxos",
   source: "the public example paxos.rs of Stateright",
   constants,

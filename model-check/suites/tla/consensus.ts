@@ -27,7 +27,6 @@ const choosesAgain = ({ values }: Constants): Model<Consensus> =>
 export const consensusSuite: Suite = suite({
   name: "tla/consensus",
   page: consensusPage,
-  aliases: ["consensus"],
   description: "The abstract specification of consensus",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Consensus",
   constants,

@@ -60,7 +60,6 @@ const base = { rms: 1, acceptors: 3, ballots: 2 }
 export const paxosCommitSuite: Suite = suite({
   name: "tla/paxos-commit",
   page: paxosCommitPage,
-  aliases: ["paxos-commit"],
   description: "Atomic commitment with one Paxos instance per resource manager",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 4; specification PaxosCommit",
   constants,

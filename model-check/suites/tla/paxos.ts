@@ -127,7 +127,6 @@ const votes = (s: State<Paxos>): object => {
 export const paxosSuite: Suite = suite({
   name: "tla/paxos",
   page: paxosPage,
-  aliases: ["paxos"],
   description: "The Paxos consensus algorithm with messages that may be lost, duplicated and reordered",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Paxos",
   constants,

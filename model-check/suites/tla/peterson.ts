@@ -40,7 +40,6 @@ const flagsOnly = (): Model<Peterson> =>
 export const petersonSuite: Suite = suite({
   name: "tla/peterson",
   page: petersonPage,
-  aliases: ["peterson"],
   description: "Mutual exclusion of two processes with reads and writes",
   source: "Peterson, Myths about the mutual exclusion problem (1981); specification Peterson",
   constants: {},

@@ -31,7 +31,6 @@ const hasty = ({ rms }: Constants) =>
 export const transactionCommitSuite: Suite = suite({
   name: "tla/transaction-commit",
   page: transactionCommitPage,
-  aliases: ["transaction-commit"],
   description: "The abstract specification of atomic commitment",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 2; specification TCommit",
   constants,

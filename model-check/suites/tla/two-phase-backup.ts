@@ -36,7 +36,6 @@ const constants = {
 export const twoPhaseBackupSuite: Suite = suite({
   name: "tla/two-phase-backup",
   page: twoPhaseBackupPage,
-  aliases: ["two-phase-backup"],
   description: "Two-phase commit in which a second transaction manager takes over",
   source: "Demirbas, specification 2PCwithBTM (2017)",
   constants,

@@ -79,7 +79,6 @@ const misreadsAbort = ({ rms }: Constants): Model<TwoPhase> =>
 export const twoPhaseSuite: Suite = suite({
   name: "tla/two-phase",
   page: twoPhasePage,
-  aliases: ["two-phase"],
   description: "Two-phase commit with messages that may be lost and duplicated",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 3; specification TwoPhase",
   constants,

@@ -25,7 +25,6 @@ const constants = {
 export const votingSuite: Suite = suite({
   name: "tla/voting",
   page: votingPage,
-  aliases: ["voting"],
   description: "The abstract algorithm behind Paxos, without messages",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Voting",
   constants,

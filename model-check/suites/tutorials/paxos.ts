@@ -104,7 +104,6 @@ const majorityOf = { proposers: 2, voters: 3 }
 export const tutorialConsensusSuite: Suite = suite({
   name: "tutorials/paxos",
   page: tutorialConsensusPage,
-  aliases: [],
   description: "The unanimous one-round vote that many tutorials call Paxos, and its obvious fixes",
   source: "common tutorial code, and Lamport, Paxos made simple (2001), section 2",
   constants,

@@ -55,7 +55,6 @@ const base = { clients: 2, lease: 3, work: 1 }
 export const tutorialLockSuite: Suite = suite({
   name: "tutorials/redis-lock",
   page: tutorialLockPage,
-  aliases: ["redis-lock"],
   description: "The Redis lock of tutorials, with SET and DEL, and the fixes of its bugs",
   source: "the Redis documentation of the command SET, and Kleppmann, How to do distributed locking (2016)",
   constants,

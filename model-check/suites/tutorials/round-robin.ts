@@ -99,7 +99,6 @@ const filtered = (constants: Constants): AnyModel => {
 export const tutorialRoundRobinSuite: Suite = suite({
   name: "tutorials/round-robin",
   page: tutorialRoundRobinPage,
-  aliases: [],
   description: "The load balancer of tutorials, with random selection or a counter, and the fixes of its bugs",
   source: "common tutorial code, and the upstream module of nginx",
   constants,

@@ -69,7 +69,6 @@ const base = { participants: 2, coordinators: 1 }
 export const tutorialCommitSuite: Suite = suite({
   name: "tutorials/two-phase-commit",
   page: tutorialCommitPage,
-  aliases: [],
   description: "Two-phase commit as asyncio tutorials teach it, with its common bugs and their fixes",
   source: "common tutorial code, and the Python documentation, Coroutines and Tasks",
   constants,

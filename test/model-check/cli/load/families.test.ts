@@ -4,7 +4,7 @@ import { quickSelection, quickTargets } from "../../../../model-check/cli/check/
 import { withFiles } from "../../../../model-check/cli/load/found-files.ts"
 import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
 import { plan, suitesNamed } from "../../../../model-check/cli/load/selection.ts"
-import { familyNamed, implementationNotes } from "../../../../model-check/cli/load/suite-names.ts"
+import { familyNamed } from "../../../../model-check/cli/load/suite-names.ts"
 import { overviewText } from "../../../../model-check/report/reporters/suite-list.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 
@@ -19,19 +19,18 @@ it.each([
   ["lock", expect.arrayContaining(["lock/redlock", "lock/semaphore"])],
   ["consensus/", ["consensus/single-decree-paxos", "consensus/multi-paxos"]],
   ["consensus", ["tla/consensus"]],
-  ["paxos/sabotage-promise-broken", ["consensus/single-decree-paxos"]],
-  ["paxos/sabotage-promise-forgotten", ["tla/paxos"]],
-  ["two-phase/blocked-2", ["commit/two-phase-commit"]],
+  ["paxos", ["consensus/single-decree-paxos"]],
+  ["paxos/sabotage-votes-ignored", ["consensus/single-decree-paxos"]],
+  ["tla/paxos", ["tla/paxos"]],
+  ["paxos-commit", ["commit/paxos-commit"]],
+  ["two-phase", ["tla/two-phase"]],
+  ["two-phase-commit", ["commit/two-phase-commit"]],
+  ["round-robin", ["balance/round-robin"]],
+  ["raft", ["replication/raft-cluster"]],
   ["raft/leader-crashes", ["replication/raft-cluster"]],
   ["2pc", ["commit/two-phase-commit"]],
 ])("resolves the target %s", async (target, expected) => {
   expect(await selectedBy(target)).toEqual(expected)
-})
-
-it.each(["two-phase", "paxos", "paxos-commit", "raft"])("names the reference beside the alias %s", async (alias) => {
-  const [selected, implementation] = implementationNotes([alias]).join().match(/\w+\/[\w-]+/g)!
-  expect(await selectedBy(alias)).toEqual([selected])
-  expect(await selectedBy(implementation)).toEqual([implementation])
 })
 
 it("keeps Paxos with a majority under --quick, and treats its suite as partial", () => {

@@ -180,10 +180,6 @@ describe("model file discovery", () => {
     expect(await found("**/*.{ts,mts}")).toEqual([join("consensus/deep/paxos.mts"), "lease.ts"])
   })
 
-  it("prefers a suite to a folder of the same name", async () => {
-    expect(await found("consensus")).toEqual(["consensus"])
-  })
-
   it("keeps named files, but drops tests from a mixed list", async () => {
     expect(await found("lease.ts", "lease.test.ts", "server.ts")).toEqual(["lease.ts", "server.ts"])
     expect(await found("lease.test.ts")).toEqual(["lease.test.ts"])

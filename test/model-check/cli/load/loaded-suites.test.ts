@@ -9,12 +9,10 @@ const namesFor = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArra
   (await Effect.runPromise(suitesFor(targets))).map(({ name }) => name)
 
 describe("suite loading", () => {
-  slow("loads the requested suite by name or alias, and few others", async () => {
-    for (const { aliases, configurations, name } of suites) {
-      for (const target of [name, ...aliases]) {
-        expect(await namesFor(target)).toContain(name)
-        expect(await namesFor(`${target}/${configurations[0]?.name}`)).toContain(name)
-      }
+  slow("loads the requested suite by its name, and few others", async () => {
+    for (const { configurations, name } of suites) {
+      expect(await namesFor(name)).toContain(name)
+      expect(await namesFor(`${name}/${configurations[0]?.name}`)).toContain(name)
       expect((await namesFor(name)).length).toBeLessThanOrEqual(2)
     }
   })

@@ -14,16 +14,22 @@ import { slow } from "../../../support/slow.ts"
 import { run } from "../in-process.ts"
 
 const model = variables({ on: Schema.Boolean }).model({ name: "lamp", initial: { on: false }, actions: {} })
-const named = (name: string, ...aliases: ReadonlyArray<string>) =>
+const named = (name: string) =>
   suite({
     name,
-    aliases,
     description: "",
     source: "",
     constants: {},
     configurations: [{ name: "small", constants: {}, model: () => model, expected: { verdict: "holds" } }],
   })
-const mine = [named("a/lock"), named("b/lock"), named("a/queue"), named("b/queue", "queue"), named("b/store")]
+const mine = [
+  named("a/lock"),
+  named("b/lock"),
+  named("tla/queue"),
+  named("b/queue"),
+  named("b/store"),
+  named("replication/raft-cluster"),
+]
 
 const resolved = (target: string): Promise<string> =>
   Effect.runPromise(
@@ -40,6 +46,7 @@ describe("the last part of a suite's name", () => {
     ["store/smal", "unknown configuration store/smal; did you mean store/small?"],
     ["stor", "unknown suite stor; did you mean store?"],
     ["queue/small", "b/queue/small"],
+    ["raft/small", "replication/raft-cluster/small"],
     ["a/lock", "a/lock/small"],
     ["lock", "the suite name lock is ambiguous; write a/lock or b/lock"],
     ["lock/small", "the suite name lock is ambiguous; write a/lock/small or b/lock/small"],
@@ -51,11 +58,12 @@ describe("the last part of a suite's name", () => {
     await expect(Effect.runPromise(suitesNamed(mine, ["lock"]))).rejects.toThrow("write a/lock or b/lock")
   })
 
-  slow("names every built-in suite, unless another one has it as an alias", async () => {
+  slow("names every built-in suite, unless it is also the name of a reference implementation", async () => {
     for (const { name } of suites) {
       const short = name.split("/").at(-1)!
       const [found] = suiteNamed(await Effect.runPromise(suitesFor([short])), short) ?? []
-      expect(found?.name).toBe(suites.find(({ aliases }) => aliases.includes(short))?.name ?? name)
+      const mayBeHidden = name === "replication/raft" || /^(tla|tutorials)\//.test(name)
+      expect(found?.name).toEqual(mayBeHidden ? expect.stringContaining(short) : name)
     }
   })
 
@@ -65,17 +73,17 @@ describe("the last part of a suite's name", () => {
     expect(stderr).toBe("touchstone: nowhere.jsonl: no such file\n")
   })
 
-  it("does not hide a folder of that name, which only a declared name does", async () => {
+  it("does not hide a folder of that name, which only a full or common name does", async () => {
     const [before, project] = [process.cwd(), mkdtempSync(join(tmpdir(), "touchstone-"))]
-    for (const folder of ["store", "queue"]) {
+    for (const folder of ["store", "raft"]) {
       mkdirSync(join(project, folder))
       writeFileSync(join(project, folder, "model.ts"), `import "touchstone"\nexport const model = {}\n`)
     }
     process.chdir(project)
     try {
-      expect((await Effect.runPromise(withFiles(mine, ["store", "queue"]))).targets).toEqual([
+      expect((await Effect.runPromise(withFiles(mine, ["store", "raft"]))).targets).toEqual([
         "store/model.ts",
-        "queue",
+        "raft",
       ])
       expect(suiteNamed(mine, "store/model.ts")).toBeUndefined()
     } finally {
