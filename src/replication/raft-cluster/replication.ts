@@ -237,25 +237,27 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
     AppendEntries: (state, { entries, leaderCommit, prevLogIndex, prevLogTerm, term }, { from: leader }) => {
       const { currentTerm, log, snapshot } = state
       const rejection = { _tag: "Appended", term: currentTerm, success: false, index: prevLogIndex } as const
-      // The rejection tells a deposed leader the current term.
+      // 1. Reject an earlier term. The rejection tells a deposed leader the current one.
       if (term < currentTerm) return next(state, send(leader, rejection))
       // Entries in the snapshot are committed, so the leader has the same ones.
       const matches = (index: number, term: number) =>
         index < snapshot.lastIncludedIndex || termAt(state, index) === term
-      // The consistency check. By induction, logs that agree on this entry agree on all earlier ones.
+      // 2. The consistency check. By induction, logs that agree on this entry agree on all earlier ones.
       if (!matches(prevLogIndex, prevLogTerm)) {
         const hint = isFarBehind(settings, prevLogIndex - lastIndex(state)) && { lastLogIndex: lastIndex(state) }
         return next(state, send(leader, { ...rejection, ...hint }))
       }
-      // The log is truncated only at a conflict. A delayed message must not remove entries that were acknowledged.
+      // 3. Delete a conflicting entry and all that follow it, but no others: a delayed message must not remove entries
+      // that were acknowledged.
       const conflict = entries.findIndex((entry, at) => !matches(prevLogIndex + at + 1, entry.term))
+      // 4. Append the entries that the log lacks. A missing entry does not match either, so they start at `conflict`.
       const after = conflict < 0
         ? log
         : entriesAfter(state, snapshot.lastIncludedIndex, prevLogIndex + conflict).concat(entries.slice(conflict))
       const last = prevLogIndex + entries.length
       return andThen(
         next({ ...state, log: after }, send(leader, { _tag: "Appended", term, success: true, index: last })),
-        // Entries after `last` were not compared, and may be those of an earlier leader.
+        // 5. Follow the leader's commit index. Entries after `last` were not compared, and may be an earlier leader's.
         (state) => commitTo(settings, state, Math.min(leaderCommit, last)),
       )
     },

@@ -312,7 +312,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   },
   // Figure 8 of the paper: an entry of term 1 is committed by counting replicas in term 3, then overwritten by one of
   // term 2.
-  "replication/raft-cluster/sabotage-earlier-term-committed": {
+  "replication/raft-cluster/sabotage-figure-8": {
     ...store(["s1", "s2"], { change: rules.earlierTermCommitted }),
     script: async (run) => {
       await elect(run, "s1", 1)
@@ -492,7 +492,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
     },
   },
   // The membership-change bug of 2015: the first server adds the fifth, and the second server removes the first.
-  "replication/raft/change-before-commit": {
+  "replication/raft-cluster/sabotage-changes-early": {
     ...store(["s1", "s2"], {
       change: rules.changesEarly,
       servers: 5,

@@ -39,6 +39,7 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-change-repeated": "a member is removed, which only costs availability",
   "replication/raft-cluster/sabotage-other-removed": "the wrong member is removed, which only costs availability",
   "replication/raft-cluster/sabotage-not-consistent-logs": "clients see no logs; see sabotage-not-consistent",
+  "replication/raft-cluster/sabotage-earlier-term-committed": "clients see no refinement; see sabotage-figure-8",
   "replication/raft-reads/sabotage-reads-restart": "reads go unanswered",
   "replication/raft-reads/sabotage-read-stranded": "a read goes unanswered",
   "replication/raft-reads/clocks-apart": "two servers may serve local reads, but no client writes",

@@ -15,9 +15,11 @@ export interface InitialDisks {
   readonly [server: string]: {
     /** Its term, and its vote in that term. */
     readonly term: number
-    readonly votedFor: string
-    /** The terms of its entries, which are all no-ops. */
+    readonly votedFor: string | null
+    /** The terms of its entries, which hold no requests. */
     readonly log: ReadonlyArray<number>
+    /** The configuration in its last entry. By default, that is a no-op like the others. */
+    readonly members?: ReadonlyArray<string>
     /** How many of them are in its snapshot. Default: 0. */
     readonly compacted?: number
     /** Whether it ignores all messages. */
@@ -27,7 +29,7 @@ export interface InitialDisks {
 
 const restarted = (
   process: AnyProcess,
-  { compacted = 0, isDeaf = false, log, term, votedFor }: InitialDisks[string],
+  { compacted = 0, isDeaf = false, log, members, term, votedFor }: InitialDisks[string],
 ): AnyProcess => {
   const fresh = process.start.state as StateOf<ReturnType<typeof raftServer>>
   const state: typeof fresh = {
@@ -35,7 +37,8 @@ const restarted = (
     currentTerm: term,
     votedFor,
     snapshot: { ...fresh.snapshot, lastIncludedIndex: compacted, lastIncludedTerm: log[compacted - 1] ?? 0 },
-    log: log.slice(compacted).map((term) => ({ term, request: null, members: null })),
+    log: log.map((term, at) => ({ term, request: null, members: at === log.length - 1 ? members ?? null : null }))
+      .slice(compacted),
   }
   return changed(process, {
     start: () => process.restart(state, { now: 0 }) as Next<any>,
