@@ -1,5 +1,6 @@
 /**
- * Arithmetic on symbolic integers: linear arithmetic exactly, and the two non-linear forms that number ballots.
+ * Arithmetic on symbolic integers. Linear arithmetic and products are exact. A remainder by an unknown number, and
+ * rounding up to a multiple of one, are uninterpreted functions with some facts.
  *
  * @module
  */
@@ -18,9 +19,10 @@ import {
   within,
 } from "../logic/formula.ts"
 import { INT, isNameCount } from "../logic/vocabulary.ts"
-import { noteFact } from "./paths.ts"
+import { currentTracking } from "./nondeterminism.ts"
+import { branch, noteFact } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { integer, integerOf, lengthsIn, opaque, operandOf, symbolicOf, term, termOf } from "./value.ts"
+import { integer, integerOf, isInteger, lengthsIn, opaque, operandOf, symbolicOf, term, termOf } from "./value.ts"
 
 const ZERO = numeral(0)
 
@@ -74,7 +76,9 @@ const multiply = (one: unknown, other: unknown): object => {
       return term(INT, multiple)
     }
   }
-  return refuse("a product of unknown numbers", "multiply by a constant, or keep the factors in separate fields")
+  return isInteger(one) && isInteger(other)
+    ? term(INT, apply("*", operandOf(one), operandOf(other)))
+    : refuse("this product of unknown values", "multiply integers, and a list's length only by a constant")
 }
 
 /** The remainder by an unknown divisor, with the linear facts that a step around a ring needs. */
@@ -87,16 +91,28 @@ const uninterpretedRemainder = (dividend: Formula, divisor: Formula): Formula =>
   return result
 }
 
-/** JavaScript's remainder has the sign of the dividend; `mod` of SMT-LIB is never negative. */
-const remainder = (one: unknown, other: unknown): object => {
-  const [dividend, divisor] = [integerOf(one), divisorOf(other)]
+/** The absolute value of the right operand of `%`; nothing if it is 0. Forks the run if its sign is unknown. */
+const modulusOf = (value: unknown): Formula | undefined => {
+  if (typeof value === "number") return value === 0 ? undefined : integerOf(Math.abs(value))
+  // With a focus the result may be arbitrary instead, and the list then stays free to be filtered and sorted.
+  if (symbolicOf(value)?.kind === "count" && currentTracking() !== undefined) return divisorOf(value)
+  const divisor = integerOf(value)
+  const least = lowerBoundOf(value) ?? -Infinity
+  if (least > 0 || branch(less(ZERO, divisor))) return divisor
+  return least < 0 && branch(less(divisor, ZERO)) ? negated(divisor) : undefined
+}
+
+/** JavaScript's remainder has the sign of the dividend, whatever the divisor's; `mod` of SMT-LIB is never negative. */
+const remainder = (one: unknown, other: unknown): unknown => {
+  const [dividend, divisor] = [integerOf(one), modulusOf(other)]
+  if (divisor === undefined) return NaN
   if (!isNumeral(divisor)) return term(INT, uninterpretedRemainder(dividend, divisor))
   const ofNegative = negated(apply("mod", negated(dividend), divisor))
   return term(INT, ifThenElse(less(dividend, ZERO), ofNegative, apply("mod", dividend, divisor)))
 }
 
 /** An arithmetic operator, of whose operands at least one is symbolic. */
-export const calculate = (operator: string, one: unknown, other: unknown): object => {
+export const calculate = (operator: string, one: unknown, other: unknown): unknown => {
   const left = symbolicOf(one)
   // Halves are exact in floating point, unlike thirds.
   if (left?.kind === "quotient" && left.divisor.text === "2" && (operator === "+" || operator === "-")) {

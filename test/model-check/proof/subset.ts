@@ -133,11 +133,14 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
         "(($int + 1) % all.length)",
         "Math.trunc(s.n / 2 - 1)",
       ],
+      // A remainder by 0 is NaN.
+      ...["(s.n * m.a)", "($int * $int)", "(s.n % -3)", "(m.a % s.n || 9)", "($int % $int || 9)"],
     ],
     bool: [
       ...RELATIONS.map((is) => `($int ${is} $int)`),
       ...["($int < Infinity)", "(-Infinity >= $int)", "range(s.n, m.a).some((X) => X % 3 === 0)"],
       ...["($int > m.a / 2)", "(s.n / 3 === $int)", "(s.n / 2 >= $int)", "(1 < $int / k)", "(-2 >= m.a / all.length)"],
+      ...["(s.n % m.a $is $int)", "(s.n % 0 $is 0)"],
     ],
   },
   names: { bool: [...RELATIONS.map((is) => `($name ${is} $name)`), "(s.o === $name)", "($name === '')"] },
@@ -198,16 +201,28 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
     ],
   },
   logs: {
-    int: ["s.es.length", "(s.es[$int + s.n]?.a ?? 9)", "([...s.es, m].at(m.a)?.a ?? 9)"],
+    int: [
+      ...["s.es.length", "(s.es[$int + s.n]?.a ?? 9)", "([...s.es, m].at(m.a)?.a ?? 9)", "(m.a % s.es.length || 9)"],
+      ...["s.es.toSpliced(s.n % 2, 1).length", "([1, 2, $int].toSpliced(s.n % 3, m.a % 2)[1] ?? 9)"],
+    ],
     bool: ["s.es.some(({ a }, X) => a > X)", "(s.xs.length >= k)", "isSameValue(s.es[m.a], { a: $int, w: $name })"],
     update: [
       "es: [...s.es.slice(0, Math.abs(m.a)), { a: s.es.length, w: from }]",
       "es: s.es.slice(k).map(({ w }, a) => ({ a, w }))",
       "es: s.es.slice(0, Math.abs(m.a)).concat(s.es.slice(k))",
+      "es: [...s.es, { a: 9, w: from }].toSpliced(s.n % 2, m.a % 3)",
     ],
     command: ["send(from, { _tag: 'N', r: {}, xs: s.xs.slice(k) })"],
     handlers: {
-      int: ["s.es.findIndex(({ a }) => a > $int)", "[m, ...s.es].findIndex(({ a, w }, X) => a < X && w !== $name)"],
+      int: [
+        ...["s.es.findIndex(({ a }) => a > $int)", "[m, ...s.es].findIndex(({ a, w }, X) => a < X && w !== $name)"],
+        ...[
+          "s.xs.indexOf($name)",
+          "[...s.es, m].map(({ a }) => a).indexOf($int)",
+          "s.es.map(({ w }) => w).indexOf(s.o)",
+        ],
+      ],
+      update: ["xs: s.xs.toSpliced(s.xs.indexOf($name), 1)"],
     },
   },
   selection: {

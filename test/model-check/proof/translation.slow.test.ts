@@ -39,10 +39,10 @@ const compare = async (
     const occurrence: Occurrence = wake ? { process: to, event: { _tag: "Timer", timer: wake.timer } } : delivery
     const after = advance(instance, before, occurrence)
     const [, { failure }] = agreement.checkStep(before, occurrence, after)
-    // These handlers never throw, so only a duplicate or an unknown order may end a path.
+    // These handlers never throw, so only a duplicate, an unknown order or a position outside of a list may end a path.
     if (
       failure !== undefined && translation.space.focus === undefined &&
-      !/duplicate|same value|order/.test(failure.message)
+      !/duplicate|same value|order|toSpliced/.test(failure.message)
     ) throw failure
     return failure === undefined ? [agreement.checkStatements(before, after).length === 0] : []
   })
@@ -264,8 +264,13 @@ describe("code outside the subset", () => {
     "s instanceof Object": "the operator instanceof",
     "m.a == '1'": "the operator ==",
     "(m.a & 1) === 1": "the operator &",
-    "m.a * s.n > 0": "a product of unknown numbers",
-    "m.a % s.n > 0": "dividing by a number that may not be positive",
+    "m.a / 2 * s.n > 0": "this product of unknown values",
+    "m.a * 0.5 > 0": "0.5 in the place of an integer",
+    "m.a % 1.5 > 0": "1.5 in the place of an integer",
+    "s.xs.toSpliced(m.a).length > 0": "this form of toSpliced",
+    "s.xs.toSpliced(m.a / 2, 1).length > 0": "this form of toSpliced",
+    "s.xs.toSpliced(m.a, 1, from).length > 0": "toSpliced with 3 arguments",
+    "m.a / s.n > 0": "dividing by a number that may not be positive",
     "m.a / 3 + 1 > 1": "arithmetic on a quotient",
     "m.a / k > s.n": "comparing an unknown number with such a quotient",
     "m.a + 0.5 > 1": "0.5 in the place of an integer",

@@ -244,12 +244,12 @@ it("reports the refusals of all handlers and statements, each with its line", as
   const up = `(s) => s.n > 0
     ? next({ n: Date.now() })
     : next({ n: s.n / 3 })`
-  const result = await resultFor(single(counter, counting(up), "s.n * s.n > 0"))
+  const result = await resultFor(single(counter, counting(up), "(s.n & 1) > 0"))
   expect(result).toMatchObject({
     source: { line: 6 },
     more: [{ within: "a input up", source: { line: 7 } }, { within: "claim", source: { line: 8 } }],
   })
-  expect(proofText(result)).toMatch(/the call of now.*storing a quotient.*a product of unknown numbers/s)
+  expect(proofText(result)).toMatch(/the call of now.*storing a quotient.*the operator &/s)
 })
 
 it.each([
