@@ -7,7 +7,7 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { cellNamed, type RoleFault } from "../../test/fault-matrix/cells.ts"
 import { LONG_RUN_WALKS, WITNESS } from "../../test/fault-matrix/declaration.ts"
 import { type CellRecord, type Evidence, type MatrixRecord, recordsOf } from "../../test/fault-matrix/records.ts"
-import { outcomeOf, OUTCOMES } from "./cell-outcome.ts"
+import { type CellLabel, LABELS, outcomeOf } from "./cell-outcome.ts"
 import { code, codeMarkup, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import type { Subject } from "./subject.ts"
 
@@ -57,13 +57,14 @@ const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string =
   return `<details><summary><span>${where}, ${name} is violated.</span></summary><ol>${steps}</ol>${rest}</details>`
 }
 
-const outcomeMarkup = (outcome: string): string => `<b class="${outcome}">${outcome}</b>`
+const wordMarkup = (word: string): string => `<b class="${word}">${word}</b>`
 
 const matrixMarkup = (record: MatrixRecord, index: number): string => {
   const { assumptions, cells, properties, safety, title, walks } = record
   const all = Object.entries(cells).map(([name, [search]]) => {
     const { faults, network } = cellNamed(name)
-    return { network, faults: faults.map(labelOf), search, ...outcomeOf(record, name) }
+    const { broken, outcome } = outcomeOf(record, name)
+    return { network, faults: faults.map(labelOf), search, broken, label: LABELS[outcome][search] }
   })
   const networks = [...new Set(all.map(({ network }) => network))]
   const faults = [...new Set(all.flatMap(({ faults }) => faults))]
@@ -73,9 +74,9 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
       one.network === (network ?? one.network) && one.faults.toSorted().join() === wanted.toSorted().join()
     )
     if (found === undefined) return ""
-    const { broken, outcome, search } = found
+    const { broken, label, search } = found
     const letters = broken.map((assumption) => `<a href="#${idOf(assumption)}">${letterOf(assumption)}</a>`).join("")
-    return `${outcomeMarkup(outcome)}<i role="img" aria-label="${search}">${MARKS[search].mark}</i>${letters}`
+    return `${wordMarkup(label.word)}<i role="img" aria-label="${search}">${MARKS[search].mark}</i>${letters}`
   }
   const alone = ["Fault", ...networks.map(code)]
   const table = tableMarkup(
@@ -91,19 +92,25 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
     `Fault matrix ${index + 1}`,
     [...alone, ...faults.map((fault, other) => `+${other + 1} ${fault}`)],
   )
-  const occurring = Object.entries(OUTCOMES)
-    .map(([name, meaning]) => ({ name, meaning, count: all.filter(({ outcome }) => outcome === name).length }))
-    .filter(({ count }) => count > 0)
+  const occurring = [...new Set(Object.values(LABELS).flatMap((bySearch) => Object.values(bySearch)))]
+    .filter((label) => all.some((one) => one.label === label))
+  const total = (word: string): string =>
+    `${wordMarkup(word)}: ${all.filter(({ label }) => label.word === word).length}`
+  const explained = (label: CellLabel): string => {
+    const marks = Object.entries(MARKS)
+      .filter(([search]) => all.some((one) => one.label === label && one.search === search)).map(([, { mark }]) => mark)
+    return `<li>${wordMarkup(label.word)} ${marks.join(" ")}: ${label.meaning}</li>`
+  }
   const searched = all.filter(({ search }) => search === "exhaustive").length
   const listed = (names: ReadonlyArray<string>): string => names.map(code).join(", ") || "none"
   return folded(
     inline(title),
     `${counted(all.length, "cell")}, ${searched || "none"} of them searched exhaustively. ${
-      occurring.map(({ count, name }) => `${outcomeMarkup(name)}: ${count}`).join(", ")
+      Array.from(new Set(occurring.map(({ word }) => word)), total).join(", ")
     }.`,
     [
       `<p>Safety: ${listed(safety)}. Progress: ${listed(properties.filter((name) => !safety.includes(name)))}.</p>`,
-      `<p>${occurring.map(({ meaning, name }) => `${outcomeMarkup(name)}: ${meaning}`).join("<br>")}</p>`,
+      `<ul class="outcomes">${occurring.map(explained).join("")}</ul>`,
       `<p class="quiet">${LEGEND}</p>`,
       table,
       searched === all.length
@@ -126,7 +133,7 @@ export const faultMatrixSection = ({ name }: Pick<Subject, "name">): Section | u
   return records.length === 0 ? undefined : section(
     "fault-matrix",
     "Fault matrix",
-    `<p class="quiet">Every fault of every role is checked alone on each network, and with a second fault. For a cell to pass, the protocol
+    `<p class="quiet">Every fault of every role is tried alone on each network, and with a second fault. For a cell to pass, the protocol
 must also finish its work after the faults in at least one run.</p>`,
     ...records.map(matrixMarkup),
     `<p class="after">To check the cells again, run this in a checkout:</p>`,

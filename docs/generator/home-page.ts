@@ -94,7 +94,10 @@ ${LIVE_FIGURE}
 <p>Each page has the algorithm, the evidence, and the assumptions under which each property holds. These are the
 core protocols, which are all model checked and fuzzed; the index has <a href="specifications/index.html">all ${
   subjects.filter(({ suite }) => suite !== undefined).length
-} protocols and specifications</a>.</p>
+} protocols and specifications</a>. A tick under <i>proved</i> means that the main safety properties are proved for any size, under
+<a href="${
+  guidePath("proofs")
+}#shipped-proofs">the proof's assumptions</a>. Words in its place give the scope of a narrower proof.</p>
 <div class="references">${render(referenceTable({ ofSuite: (name) => pathOf({ name }), ofGuide: guidePath }))}</div>
 <p>The pages draw counterexamples as sequence diagrams, and you can step through any run in the <a href="explore.html">explorer</a>.
 Here a lock server fails before it has replicated a grant, and <a href="${

@@ -76,7 +76,7 @@ describe("the evidence for a protocol", () => {
 
   it("names a balancer's constants in words", () => {
     const headline = headlineOf(suiteOf("balance/round-robin"))!
-    expect(sizeWords([headline])).toBe("3 backends")
+    expect(sizeWords(headline)).toBe("3 backends")
     expect(headline.words).toMatch(/; backends: 3; maximum active requests: 2$/)
   })
 
@@ -105,9 +105,9 @@ describe("the evidence for a property", () => {
   const cited = (suite: string, property: string) => evidenceFor(suiteOf(suite), property).map(({ name }) => name)
 
   it("has a size for its badge", () => {
-    expect(sizeWords(evidenceFor(suiteOf("single-decree-paxos"), "decides"))).toBe("2 proposers, 1 acceptor")
+    expect(evidenceFor(suiteOf("single-decree-paxos"), "decides").map(sizeWords)).toEqual(["2 proposers, 1 acceptor"])
     const sizeless = properties.filter(({ property, suite }) =>
-      evidenceFor(suite, property).some((one) => sizeWords([one]) === "")
+      evidenceFor(suite, property).some((one) => sizeWords(one) === "")
     )
     expect(sizeless.map(({ name }) => name)).toEqual([])
   })
