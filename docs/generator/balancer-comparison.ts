@@ -20,6 +20,7 @@ const EXPLANATION = `<p class="quiet">Requests in flight per backend over time, 
 runs the functions of <code>touchstone/balance</code> on the same random requests. Each backend is a queue whose capacity
 is its weight; a health check probes it every 10 ticks and ejects it after 3 failures. Latency is in ticks.</p>`
 
+/** The seed is a control too, so that a browser restores it after Back with the others. */
 const controls = (
   selected: ReadonlyArray<string>,
   incident: Scenario["incident"],
@@ -32,7 +33,7 @@ const controls = (
     `<option value="${value}"${value === incident ? " selected" : ""}>${text}</option>`
   ).join("")
 }</select></label>
-<button type="button" name="reseed">New requests</button></div>
+<button type="button" name="reseed">New requests</button><input type="number" name="seed" value="1" hidden></div>
 <div role="group" aria-label="Weights">Weights ${
   Array.from(
     { length: MAX_BACKENDS },

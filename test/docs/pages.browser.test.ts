@@ -1,4 +1,4 @@
-/** Tests specification pages from disk in a real browser: with a keyboard, on a phone, and for screen readers. */
+/** Tests the site's pages from disk in a real browser: with a keyboard, on a phone, and for screen readers. */
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
@@ -6,7 +6,8 @@ import { dirname, join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { afterAll, expect, it } from "vitest"
 import { assets } from "../../docs/generator/assets.ts"
-import { navigation } from "../../docs/generator/navigation.ts"
+import { guidePage } from "../../docs/generator/guide-page.ts"
+import { GUIDES, navigation } from "../../docs/generator/navigation.ts"
 import { sitePage } from "../../docs/generator/site-page.ts"
 import { specificationIndex } from "../../docs/generator/specification-index.ts"
 import { specificationPage } from "../../docs/generator/specification-page.ts"
@@ -16,7 +17,7 @@ import { renderOutcome } from "../../model-check/report/outcome/rendered.ts"
 import { textRenderer } from "../../model-check/report/reporters/outcome-text.ts"
 import { page, withDiagrams } from "../../model-check/report/reporters/page.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../src/index.ts"
-import { inBrowser } from "../support/browser.ts"
+import { inBrowser, type Page } from "../support/browser.ts"
 import { links, subjectOf } from "./subjects.ts"
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
@@ -50,10 +51,15 @@ const lanesPage = {
   ].map((lanes) => traceMarkup({ lanes, rows: [], messages: [], state: { columns: [], rows: [] } })).join(""),
 }
 
+/** A long guide, and one from the end of the menu. */
+const guides = [GUIDES["Test your code"][0], GUIDES.Contributing[0]].map((guide) =>
+  guidePage(guide, readFileSync(guide.file, "utf8"), () => undefined)
+)
+
 const pages = [specificationIndex(subjects), ...subjects.map((subject) => specificationPage(subject, links))]
 const files = {
   ...await assets(pages.flatMap(({ search = [] }) => search)),
-  ...Object.fromEntries([...pages, lanesPage].map((page) => [page.path, sitePage(page, navigation({}))])),
+  ...Object.fromEntries([...pages, ...guides, lanesPage].map((page) => [page.path, sitePage(page, navigation({}))])),
   // The reports that the CLI writes.
   "results.html": [
     ...page([{ outcome: renderOutcome(subjects[0].checked[1].outcome, withDiagrams(textRenderer)) }], []),
@@ -66,6 +72,25 @@ for (const [file, text] of Object.entries(files)) {
   writeFileSync(join(folder, file), text)
 }
 const address = (file: string) => pathToFileURL(join(folder, file)).href.replace("%23", "#")
+
+/** Sets a control of the load charts. */
+const setting = (name: string, to: string): string => `{
+  const input = document.querySelector("[name=${name}]")
+  input.value = "${to}"
+  input.dispatchEvent(new Event("input", { bubbles: true }))
+}`
+
+/** Follows a link, and goes back to a page that the browser has to load anew. */
+const leaveAndReturn = async ({ until, value }: Page, link: string): Promise<void> => {
+  const left = JSON.stringify(await value("location.href"))
+  // With this listener, the browser does not keep the page in its cache.
+  await value(`onunload = () => {}; globalThis.isOld = true; document.querySelector("${link}").click()`)
+  await until(`location.href !== ${left} && document.readyState === "complete"`)
+  await value("history.back()")
+  await until(`location.href === ${left} && performance.getEntriesByType("navigation")[0].loadEventEnd > 0`)
+  await value("new Promise(requestAnimationFrame)")
+  expect(await value("globalThis.isOld")).toBeUndefined()
+}
 
 it("pages are accessible, and work by keyboard, in print and on a phone", { timeout: 120_000 }, async () => {
   await inBrowser(async ({ open, press, resize, showAs, until, value }) => {
@@ -135,27 +160,16 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
     expect(printed).toEqual({ folded: 0, controls: 0, scrolls: false })
     await showAs("light")
 
-    // On a phone, the menu button shows the sidebar in place of the content.
     await resize(375, 700)
     await open(address("specifications/balance-round-robin.html"))
-    await value(`document.querySelector("#menu").click()`)
-    expect(await value(`document.querySelector("main").checkVisibility()`)).toBe(false)
-    await value(`document.querySelector("#menu").click()`)
-
-    const set = (name: string, to: string) =>
-      value(`{
-        const input = document.querySelector("[name=${name}]")
-        input.value = "${to}"
-        input.dispatchEvent(new Event("input", { bubbles: true }))
-      }`)
     const lines = () =>
       value(`[...document.querySelectorAll(".charts svg")].map((chart) => chart.querySelectorAll("polyline").length)`)
     expect(await lines()).toEqual([4, 4, 4])
-    await set("backends", "6")
+    await value(setting("backends", "6"))
     expect(await lines()).toEqual([6, 6, 6])
-    await set("incident", "failed")
+    await value(setting("incident", "failed"))
     expect(await value(`document.querySelector(".charts").innerText`)).toMatch(/Failed: [1-9]/)
-    await set("weight", "-1")
+    await value(setting("weight", "-1"))
     expect(await value(`document.querySelector(".charts").innerText`)).toBe(
       "Each weight must be an integer from 1 to 10.",
     )
@@ -167,31 +181,49 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
   })
 })
 
-it("the search recovers from a failure to load, and closes a phone's menu", { timeout: 120_000 }, async () => {
-  const index = join(folder, "assets/search-index.js")
-  await inBrowser(async ({ open, press, resize, until, value }) => {
-    await resize(390, 700)
-    await open(address("specifications/commit-two-phase-commit.html"))
-    const list = `document.querySelector("[role=listbox]")`
-    const search = async (query: string): Promise<string> => {
-      await value(`${list}.replaceChildren(); document.querySelector("#search").value = "${query}"`)
-      await value(`document.querySelector("#search").dispatchEvent(new Event("input"))`)
-      await until(`${list}.textContent !== ""`)
-      return value(`${list}.textContent`)
-    }
-    renameSync(index, `${index}.away`)
-    expect(await search("2pc")).toBe("The search index could not be loaded.")
-    renameSync(`${index}.away`, index)
-    await value(`document.querySelector("#menu").click()`)
-    expect(await search("all participants block")).toMatch(/^The coordinator crashes, and all participants/)
-    await value(`document.querySelector("#search").focus()`)
-    await press("Enter")
-    await until(`location.hash === "#everybody-waits" && document.querySelector(":target").open`)
-    const top = await value(`document.querySelector(":target").getClientRects()[0]?.top`)
-    expect(top).toBeGreaterThanOrEqual(0)
-    expect(top).toBeLessThan(200)
-  })
-})
+it(
+  "the search says that it loads, recovers from a failure, and closes a phone's menu",
+  { timeout: 120_000 },
+  async () => {
+    const index = join(folder, "assets/search-index.js")
+    await inBrowser(async ({ open, press, resize, until, value }) => {
+      await resize(390, 700)
+      const list = `document.querySelector("[role=listbox]")`
+      for (const leave of [() => press("Escape"), () => value("document.activeElement.blur()")]) {
+        await open(address("specifications/balance-round-robin.html"))
+        // Holds the index back, as a slow network would.
+        await value(`document.head.append = (script) => globalThis.held = script`)
+        for (const key of ["/", ..."2pc", "Enter"]) await press(key)
+        expect.soft(await value(`${list}.checkVisibility() && ${list}.textContent`)).toBe("Loading the search index …")
+        await leave()
+        await value(`new Promise((resolve) => {
+        onclick = (event) => { event.preventDefault(); globalThis.isFollowed = true }
+        document.head.appendChild(held).addEventListener("load", () => setTimeout(resolve))
+      })`)
+        expect.soft(await value(`[${list}.checkVisibility(), "isFollowed" in globalThis]`)).toEqual([false, false])
+      }
+
+      await open(address("specifications/commit-two-phase-commit.html"))
+      const search = async (query: string): Promise<string> => {
+        await value(`document.querySelector("#search").value = "${query}"`)
+        await value(`document.querySelector("#search").dispatchEvent(new Event("input"))`)
+        await until(`!/^(Loading|$)/.test(${list}.textContent)`)
+        return value(`${list}.textContent`)
+      }
+      renameSync(index, `${index}.away`)
+      expect(await search("2pc")).toBe("The search index could not be loaded.")
+      renameSync(`${index}.away`, index)
+      await value(`document.querySelector("#menu").click()`)
+      expect(await search("all participants block")).toMatch(/^The coordinator crashes, and all participants/)
+      await value(`document.querySelector("#search").focus()`)
+      await press("Enter")
+      await until(`location.hash === "#everybody-waits" && document.querySelector(":target").open`)
+      const top = await value(`document.querySelector(":target").getClientRects()[0]?.top`)
+      expect(top).toBeGreaterThanOrEqual(0)
+      expect(top).toBeLessThan(200)
+    })
+  },
+)
 
 it("shows whole names of lanes on a phone, and whole state tables on a laptop", { timeout: 120_000 }, async () => {
   await inBrowser(async ({ open, resize, value }) => {
@@ -218,8 +250,9 @@ it("shows whole names of lanes on a phone, and whole state tables on a laptop", 
   })
 })
 
-it("Back returns to the scenario and the step that the reader had opened", { timeout: 120_000 }, async () => {
-  await inBrowser(async ({ open, resize, until, value }) => {
+it("Back returns to the reader's scenario, step, charts and place", { timeout: 120_000 }, async () => {
+  await inBrowser(async (browser) => {
+    const { open, resize, value } = browser
     await resize(1_280, 800)
     // A stray percent sign must not stop the page's script.
     await open(`${address("specifications/commit-two-phase-commit.html")}#100%`)
@@ -233,12 +266,73 @@ it("Back returns to the scenario and the step that the reader had opened", { tim
       for (const { firstChild } of document.querySelectorAll(".story")) firstChild.click()
     })`)
     const left = await value(place)
-    // With this listener, the browser does not keep the page in its cache.
-    await value(`onunload = () => {}; globalThis.isOld = true; document.querySelector(".site nav a").click()`)
-    await until(`location.pathname.endsWith("/index.html") && document.readyState === "complete"`)
-    await value("history.back()")
-    await until(`location.hash === "#100%" && document.readyState === "complete"`)
-    expect(await value("globalThis.isOld")).toBeUndefined()
+    await leaveAndReturn(browser, ".site nav a")
     expect(await value(place)).toEqual(left)
+
+    await open(address("specifications/balance-round-robin.html"))
+    const charts = `({
+      controls: [...document.querySelectorAll(".load-charts label")].map((label) => label.checkVisibility() && label.innerText),
+      charts: [...document.querySelectorAll(".charts figure")].map((chart) => [chart.innerText, chart.querySelector("svg").ariaLabel]),
+    })`
+    for (const [name, to] of [["backends", "7"], ["utilisation", "90"], ["incident", "failed"], ["weight", "3"]]) {
+      await value(setting(name, to))
+    }
+    await value(`document.querySelectorAll("[name=reseed], [value=least-connections]").forEach((one) => one.click())`)
+    const drawn = await value(charts)
+    await leaveAndReturn(browser, ".site nav a")
+    expect.soft(await value(charts)).toEqual(drawn)
+
+    // On a phone, the menu takes the place of the content.
+    await resize(390, 700)
+    await open(address("guides/conformance.html"))
+    const link = "#sidebar [href$='contributing.html']"
+    await value(`document.querySelector("#menu").click(); document.querySelector("${link}").scrollIntoView()`)
+    const view =
+      `new Promise(requestAnimationFrame).then(() => [document.querySelector("main").checkVisibility(), scrollY])`
+    expect((await value(view))[0]).toBe(false)
+    await leaveAndReturn(browser, link)
+    expect(await value(view)).toEqual([true, 0])
   })
 })
+
+it(
+  "a guide's outline is in view at any width, and the keyboard reaches the menu first",
+  { timeout: 120_000 },
+  async () => {
+    await inBrowser(async ({ open, press, resize, value }) => {
+      const focused = `document.activeElement.closest("nav")?.ariaLabel`
+      await resize(390, 700)
+      await open(address("guides/conformance.html"))
+      await value(`document.querySelector("#menu").focus()`)
+      for (const key of ["Enter", "Tab"]) await press(key)
+      expect.soft(await value(focused)).toBe("Documentation")
+      await press("Escape")
+      expect.soft(await value(`[document.activeElement.id, document.querySelector("main").checkVisibility()]`))
+        .toEqual(["menu", true])
+
+      for (const width of [390, 1_280, 1_440]) {
+        await resize(width, 700)
+        await open(address("guides/conformance.html"))
+        await value(`document.querySelector("#search").focus()`)
+        await press("Tab")
+        if (width > 390) expect.soft(await value(focused), `at ${width} pixels`).toBe("Documentation")
+
+        const seen = await value(`{
+        const isOnTop = (element) => {
+          const { height, left, top } = element.getBoundingClientRect()
+          return element.contains(document.elementFromPoint(left + 5, top + height / 2))
+        }
+        const outline = document.querySelector(".outline")
+        const button = outline.querySelector("button")
+        scrollTo(0, 5_000)
+        if (button && isOnTop(button)) button.click()
+        const link = outline.querySelector("li:nth-child(2) a")
+        const offersLink = isOnTop(link)
+        link.click();
+        ({ offersLink, showsHeading: isOnTop(document.querySelector(":target")) })
+      }`)
+        expect.soft(seen, `at ${width} pixels`).toEqual({ offersLink: true, showsHeading: true })
+      }
+    })
+  },
+)

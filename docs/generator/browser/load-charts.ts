@@ -6,7 +6,7 @@
 import { ALGORITHMS, INCIDENT, type Run, type Scenario, simulate, TICKS } from "./load-simulation.ts"
 
 // The project is type-checked without the DOM's types.
-const { document } = globalThis as any
+const { addEventListener, document } = globalThis as any
 
 /** The size of a chart, and the margins for its axes. */
 const [WIDTH, HEIGHT, LEFT, BOTTOM, TOP] = [320, 170, 30, 18, 8]
@@ -58,10 +58,9 @@ const chart = (
 }
 
 const form = document.querySelector(".load-charts form")
-let seed = 1
 
 const draw = (): void => {
-  const { backends, incident, utilisation } = form.elements
+  const { backends, incident, seed, utilisation } = form.elements
   const inputs = [...form.querySelectorAll("[name=weight]")]
   inputs.forEach((input, index) => input.parentElement.hidden = index >= Number(backends.value))
   for (const range of [backends, utilisation]) range.nextElementSibling.textContent = range.value
@@ -72,7 +71,12 @@ const draw = (): void => {
     return
   }
   const weights = used.map(({ value }) => Number(value))
-  const scenario: Scenario = { weights, utilisation: utilisation.value / 100, incident: incident.value, seed }
+  const scenario: Scenario = {
+    weights,
+    utilisation: utilisation.value / 100,
+    incident: incident.value,
+    seed: seed.valueAsNumber,
+  }
   const names: ReadonlyArray<string> = [...form.querySelectorAll("[name=algorithm]:checked")].map(({ value }) => value)
   const runs = names.map((name) => simulate(ALGORITHMS[name][1], scenario))
   const peak = Math.max(1, ...runs.flatMap(({ load }) => load.map((values) => Math.max(...values))))
@@ -84,7 +88,9 @@ const draw = (): void => {
 form.addEventListener("input", draw)
 form.addEventListener("submit", (event: any) => event.preventDefault())
 form.elements.reseed.addEventListener("click", () => {
-  seed++
+  form.elements.seed.stepUp()
   draw()
 })
+// After Back, the browser restores the controls later than this script runs, and without an input event.
+addEventListener("pageshow", draw)
 draw()

@@ -1,6 +1,6 @@
 /**
- * The script of every page: the search, the menu of narrow screens, links into collapsed sections, the reader's place
- * after Back, copy buttons, and Mermaid diagrams.
+ * The script of every page: the search, the menu and the outline of narrow screens, links into collapsed sections, the
+ * reader's place after Back, copy buttons, and Mermaid diagrams.
  *
  * @module
  */
@@ -32,7 +32,7 @@ let search: Promise<(query: string) => ReadonlyArray<SearchResult>> | undefined
 let selected = 0
 
 const select = (index: number): void => {
-  const options = [...results.querySelectorAll("a")]
+  const options = [...results.children]
   selected = Math.max(0, Math.min(index, options.length - 1))
   options.forEach((option, at) => option.ariaSelected = String(at === selected))
   options[selected]?.scrollIntoView({ block: "nearest" })
@@ -44,7 +44,17 @@ const setOpen = (isOpen: boolean): void => {
   input.ariaExpanded = String(isOpen)
 }
 
+const fill = (options: ReadonlyArray<unknown>): void => {
+  results.replaceChildren(...options)
+  select(0)
+}
+
+const notice = (text: string) => element("p", { id: "search-notice", role: "option" }, text)
+
+/** Opens the list before it waits for the index, so that a reader who closes it meanwhile has the last word. */
 const showResults = async (): Promise<void> => {
+  setOpen(input.value.trim() !== "")
+  if (search === undefined) fill([notice("Loading the search index …")])
   search ??= load("search-index.js").then(() => searcher(scope.searchIndex))
   // After a failure, the next search loads the index again.
   const found = await search.then((find) => find(input.value), () => search = undefined)
@@ -58,9 +68,7 @@ const showResults = async (): Promise<void> => {
     )
   )
   const none = found === undefined ? "The search index could not be loaded." : "No results."
-  results.replaceChildren(...options.length > 0 ? options : [element("p", { role: "option" }, none)])
-  setOpen(input.value.trim() !== "")
-  select(0)
+  fill(options.length > 0 ? options : [notice(none)])
 }
 
 input.addEventListener("focus", showResults)
@@ -73,8 +81,8 @@ input.addEventListener("keydown", async (event: any) => {
   }
   if (event.key !== "Enter") return
   // The index may still be loading, or have failed to.
-  if (results.hidden || search === undefined) await showResults()
-  results.querySelectorAll("a")[selected]?.click()
+  if (results.hidden || results.querySelector("a") === null) await showResults()
+  if (!results.hidden) results.querySelectorAll("a")[selected]?.click()
 })
 input.addEventListener("blur", () => setOpen(false))
 // Keeps the focus in the input, so that the list is still there when the click arrives.
@@ -90,14 +98,29 @@ addEventListener("keydown", (event: any) => {
   input.focus()
 })
 
-const menu = document.getElementById("menu")
-menu?.addEventListener("click", () => menu.ariaExpanded = String(sidebar.classList.toggle("open")))
-// The open menu hides the content, to which a link of the menu or a search result may lead.
-addEventListener("click", (event: any) => event.target.closest("a") && sidebar?.matches(".open") && menu.click())
-const current = sidebar?.querySelector("[aria-current]")
-if (current && current.offsetTop > sidebar.clientHeight - 100) {
-  sidebar.scrollTop = current.offsetTop - sidebar.clientHeight / 2
+const revealCurrentPage = (): void => {
+  const current = sidebar?.querySelector("[aria-current]")
+  if (current && current.offsetTop > sidebar.clientHeight - 100) {
+    sidebar.scrollTop = current.offsetTop - sidebar.clientHeight / 2
+  }
 }
+
+// The style sheet shows a list while its button is expanded. The list hides content, so any link closes it.
+for (const button of document.querySelectorAll("#menu, .outline > button")) {
+  const list = document.getElementById(button.getAttribute("aria-controls"))
+  const isOwn = (target: unknown): boolean => button.contains(target) || list.contains(target)
+  const close = () => button.ariaExpanded = "false"
+  button.addEventListener("click", () => button.ariaExpanded = String(button.ariaExpanded !== "true"))
+  addEventListener("click", ({ target }: any) => (target.closest("a") || !isOwn(target)) && close())
+  addEventListener("keyup", ({ key, target }: any) => key === "Tab" && !isOwn(target) && close())
+  addEventListener("keydown", ({ key, target }: any) => {
+    if (key !== "Escape" || button.ariaExpanded !== "true") return
+    if (isOwn(target)) button.focus()
+    close()
+  })
+}
+document.getElementById("menu")?.addEventListener("click", revealCurrentPage)
+revealCurrentPage()
 
 const linkedElement = () => {
   try {
