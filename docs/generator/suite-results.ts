@@ -15,14 +15,17 @@ import { check } from "../../model-check/check/check.ts"
 import { optionsFor } from "../../model-check/check/configured-search.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
+import { recordedLimit } from "../../model-check/suites/state-limit.ts"
 
-/** The report of a configuration with its own constants. */
+/** The report of a configuration with its own constants. By default, its search stops far beyond its recorded count. */
 export const checked = async (
   { name: suite }: Suite,
   { constants, expected, model, name }: Suite["configurations"][number],
+  { isUnlimited = false }: { readonly isUnlimited?: boolean } = {},
 ): Promise<Report> => {
   const folder = process.env["TOUCHSTONE_RESULTS"]
+  const limit = isUnlimited ? {} : recordedLimit({ suite, configuration: name, expected })
   return folder && existsSync(join(folder, suite, name))
     ? deserialize(readFileSync(join(folder, suite, name))) as Report
-    : await Effect.runPromise(check(model(constants), optionsFor(expected)))
+    : await Effect.runPromise(check(model(constants), optionsFor(expected, limit)))
 }

@@ -8,7 +8,7 @@ import { CORE_PROTOCOLS, type Share } from "./core-protocols.ts"
 import { measuredCounts } from "./measured-counts.ts"
 
 /** A configuration of a shipped suite. */
-interface NamedRow {
+export interface NamedRow {
   readonly suite: string
   readonly configuration: string
   readonly expected: Expected

@@ -14,6 +14,7 @@ import type { Configuration, Suite } from "../suite-definition/suite.ts"
 import { forWalks, withoutProperties } from "../suite-definition/witness.ts"
 import { isCore, isSmall } from "./core-selection.ts"
 import { leavingOneCopy } from "./replication/failover/one-copy.ts"
+import { stateLimit } from "./state-limit.ts"
 import { withSymmetricFollowers } from "./symmetric-followers.ts"
 
 /** A check that only looks for bugs. It is no evidence for the size, so the table lists only its violations. */
@@ -56,9 +57,6 @@ const ADDITIONS: { readonly [suite: string]: Additions | undefined } = {
 const MAX_GENERATED = 12_000
 
 const ROUND_STEPS_PER_NODE = 40
-
-/** Far more states than the correct protocol has. */
-const stateLimit = (distinct: number): number => 20_000 + 10 * distinct
 
 /** A configuration of a suite as a preliminary check. */
 const asPreliminary = (row: Configuration): PreliminaryCheck =>

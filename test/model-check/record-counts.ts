@@ -1,7 +1,8 @@
 /**
  * `npm run counts -- [--missing] [--all] [SUITE[/CONFIGURATION]…]`: checks configurations, and records their counts in
  * `measured-counts.ts`, and the traces that the site draws in `replays.json`. A configuration marked `long` needs
- * `--all`, or its full name. An unexpected verdict is never recorded.
+ * `--all`, or its full name. So that a bug cannot hang the command, one that has grown far beyond its recorded count needs
+ * its full name too. An unexpected verdict is never recorded.
  *
  * @module
  */
@@ -58,10 +59,13 @@ for (const row of rows) {
   const { configuration, counts: before, path, suite } = row
   const { expected, long = false } = configuration
   if (!isTarget(path)) continue
-  if (long && !all && !targets.some((target) => path.endsWith(`/${target}/`))) continue
+  const isNamed = targets.some((target) => path.endsWith(`/${target}/`))
+  if (long && !all && !isNamed) continue
   if (missing && before !== undefined) continue
 
-  const { depth, distinct, generated, properties, verdict } = await checked(suite, configuration)
+  const { depth, distinct, generated, properties, stopped, verdict } = await checked(suite, configuration, {
+    isUnlimited: isNamed,
+  })
   const violations = properties.filter((property) => property.verdict === "violated")
     .map(({ name, trace }) => ({ name, steps: (trace?.steps.length ?? 0) - 1 }))
   const isExpected = expected.verdict === "holds"
@@ -76,6 +80,7 @@ for (const row of rows) {
   } else {
     const found = violations.map(({ name, steps }) => `${name} in ${steps} steps`).join(", ")
     console.error(`${path.slice(1, -1)} is not as expected: ${verdict} ${found}`)
+    if (stopped === "max-states") console.error("  it has far more states than before; if it should, name it in full")
     process.exitCode = 1
   }
 }

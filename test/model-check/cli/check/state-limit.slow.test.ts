@@ -1,0 +1,21 @@
+import { describe, expect, it } from "vitest"
+import { touchstoneWith } from "../../touchstone.ts"
+
+const hook = new URL("../../fixtures/growing-cursor.ts", import.meta.url)
+
+const withGrowingCursor = async (...flags: Array<string>) => {
+  const words = ["check", "round-robin/stable", "--json", ...flags]
+  const { status, stdout } = await touchstoneWith({ NODE_OPTIONS: `--import=${hook.href}` }, ...words)
+  return { status, ...JSON.parse(stdout) }
+}
+
+describe.concurrent("a shipped configuration whose states a bug has made infinite", () => {
+  it("stops far beyond its 63 recorded states, and does not pass", async () => {
+    expect(await withGrowingCursor())
+      .toMatchObject({ status: 2, verdict: "incomplete", stopped: "max-states", distinct: 630 })
+  })
+
+  it("continues up to --max-states", async () => {
+    expect(await withGrowingCursor("--max-states", "700")).toMatchObject({ status: 2, distinct: 700 })
+  })
+})
