@@ -470,6 +470,26 @@ export const bugs: ReadonlyArray<RuleBug> = [
     ],
   },
   {
+    name: "a voter rejects a shorter log that ends in a later term",
+    violates: "handlesStrayMessages",
+    foundBy: "chunks-exact",
+    edits: [
+      edit(`${RAFT}/election`, "> own.lastLogTerm || (lastLogTerm === own.lastLogTerm &&", ">= own.lastLogTerm && ("),
+    ],
+  },
+  {
+    name: "a voter accepts a longer log that ends in an earlier term",
+    violates: "handlesStrayMessages",
+    foundBy: "chunks-exact",
+    edits: [
+      edit(
+        `${RAFT}/election`,
+        "|| (lastLogTerm === own.lastLogTerm &&",
+        "|| lastLogIndex > own.lastLogIndex || (lastLogTerm === own.lastLogTerm &&",
+      ),
+    ],
+  },
+  {
     name: "a candidate keeps its timeout after a split vote",
     violates: "timeoutsVary",
     foundBy: "timeouts-redrawn",
