@@ -5,6 +5,7 @@
  * @module
  */
 import { type CommonVariables, type DeadlockFree, encode, type Language, type Processes } from "../src/index.ts"
+import { asLemma } from "./lemma.ts"
 
 /** The property constructors that {@link endsIn} needs. */
 export type QuiescenceLanguage = Pick<Language<Pick<CommonVariables<Processes>, "state" | "status">>, "deadlockFree">
@@ -18,10 +19,10 @@ export const endsIn = (
   names: ReadonlyArray<string>,
   fields: { readonly [field: string]: unknown },
 ): DeadlockFree =>
-  deadlockFree((s) =>
+  asLemma(deadlockFree((s) =>
     names.every((name) => {
       const local = s.state[name] as { readonly [field: string]: unknown }
       return s.status[name] !== "up" ||
         Object.entries(fields).every(([field, value]) => encode(local[field]) === encode(value))
     })
-  )
+  ))

@@ -23,6 +23,7 @@ import {
 import type { AnyState } from "../src/model/actions/action.ts"
 import type { Update } from "../src/model/actions/update.ts"
 import { validateLimits } from "../src/model/validation/whole-number.ts"
+import { asLemma } from "./lemma.ts"
 
 const Outage = Schema.Struct({
   of: Schema.Array(Schema.String),
@@ -211,7 +212,7 @@ export const stabilizing = (
     properties: {
       ...model.properties,
       recovers: deadlockFree((s) => s.outage === null || isDone(s)),
-      recoversInTime: always((s) => s.stableSteps <= within),
+      recoversInTime: asLemma(always((s) => s.stableSteps <= within)),
       mayRecover: reachable(isDone),
     },
     assumptions: [...model.assumptions ?? [], { kind: "guard", description }],

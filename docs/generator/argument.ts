@@ -5,7 +5,7 @@
  */
 import { FAILURE_KINDS, kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
-import { isDuty } from "../../src/model/properties/duty.ts"
+import { markOf } from "../../src/model/properties/mark.ts"
 import { BUG, citationsOf, type CitedBug, type CitedProperty, PROPERTY } from "./citations.ts"
 import { blocks, headed, labelled, list, literalWithCode, unwrapped } from "./markdown.ts"
 import { counted, proseMarkup, type Section, section } from "./markup.ts"
@@ -29,8 +29,9 @@ const propertyItem = (subject: Subject, links: Links, { checked, name, statement
   }
   const { isPartial } = coverageOf(subject, name)
   const proved = `[proved](#proof)${isPartial ? " in part" : ""}`
+  const mark = markOf(checked?.property)
   const evidence = [
-    ...isDuty(checked?.property) ? ["a duty"] : [],
+    ...mark === undefined || mark === statement?.kind ? [] : [`a ${mark}`],
     ...statement === undefined ? [] : [statement.kind === "lemma" ? "a lemma of the [proof](#proof)" : proved],
     ...checked === undefined ? [] : [checked.isOnlyFuzzed ? "fuzzed" : "model-checked"],
   ]

@@ -38,7 +38,7 @@ const TERMS: ReadonlyArray<readonly [term: string, forms: string, definition: st
   [
     "Lemma",
     "lemmas?",
-    "A statement about every reachable state, from which a proof derives the properties. The prover proves the lemmas too.",
+    "A statement about how our version of a protocol works, which supports its argument or its proof. Lemmas are checked or proved too, but are no guarantees: a variant may violate one, and still be correct.",
   ],
   [
     "Linearizable",

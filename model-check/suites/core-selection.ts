@@ -29,6 +29,9 @@ const SHARES: ReadonlyMap<string, Share> = new Map(
   ),
 )
 
+/** Whether a suite is that of a core protocol, or one of its companions. */
+export const isCoreSuite = (suite: string): boolean => SHARES.has(suite)
+
 /** Whether a configuration is searched, and generates at most this many states. */
 export const isSmall = ({ configuration, expected, suite }: NamedRow, maxGenerated = MAX_GENERATED): boolean => {
   const [, generated = Infinity] = measuredCounts[suite][configuration] ?? []

@@ -29,6 +29,7 @@ import {
   type State,
 } from "../../src/index.ts"
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
+import { asLemma } from "../lemma.ts"
 
 /**
  * The observed state of the participants, the replies to the client, and the faults so far.
@@ -122,12 +123,12 @@ export const atomicCommitment = (system: CommitmentSystem): Properties => {
       { p: Participant },
       (before, after, { p }) => before.decision[p] === "none" || after.decision[p] === before.decision[p],
     ),
-    votedWhenAsked: step(
+    votedWhenAsked: asLemma(step(
       { p: Participant },
       (before, after, { p }) =>
         after.vote[p] === before.vote[p] ||
         (before.vote[p] === "none" && before.asked[p] === true && before.decision[p] === "none"),
-    ),
+    )),
     truthful: always((s) =>
       !(isReplied(s, "committed") && isReplied(s, "aborted")) &&
       Participant.every((p) =>

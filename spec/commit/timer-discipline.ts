@@ -16,6 +16,7 @@ import type {
 } from "../../src/commit/index.ts"
 import type { Always, BagOf, Budget, Envelope, Language, Properties, StateOf } from "../../src/index.ts"
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
+import { asLemma } from "../lemma.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { type CommitmentSystem, participantsOf } from "./atomic-commitment.ts"
 
@@ -130,7 +131,7 @@ export const boundedDecisionRequests = (
     Object.entries(asks).flatMap(([from, to]) => {
       const request = { _tag: "Envelope", from, to, message: { _tag: "DecisionRequest" } } as const
       const properties = {
-        [`asksNoMore ${from}`]: always((s) => s.network.count(request) <= maxDecisionRequests),
+        [`asksNoMore ${from}`]: asLemma(always((s) => s.network.count(request) <= maxDecisionRequests)),
         ...maxDecisionRequests > 0 && {
           [`mayAskSoOften ${from}`]: reachable((s) => s.network.count(request) === maxDecisionRequests),
         },

@@ -13,6 +13,7 @@ import type { multiPaxosServer, paxosAcceptor, paxosProposer } from "../../src/c
 import type { CommonVariables, Language, Processes, Properties, Reaction, RecordOf, StateOf } from "../../src/index.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
 import type { Next, Tagged } from "../../src/system/process/process.ts"
+import { asLemmas } from "../lemma.ts"
 
 type BallotVariables = Pick<CommonVariables<Processes>, "state"> & {
   readonly promised: RecordOf<string, Schema.Schema<number>>
@@ -58,7 +59,7 @@ export const ballotLemmas = <A, L>(
   const handlers = new Map(definition.processes.map(({ name, process }) => [name, process.receive]))
   const receiver = <S>(name: string, state: S, from: string): Receive<S> => (message) =>
     handlers.get(name)![message._tag](state, message, { now: 0, from })
-  return {
+  return asLemmas({
     acceptsProposals: always({ acceptor: acceptors }, (s, { acceptor }) => {
       const state = s.state[acceptor] as A
       const lowest = Math.max(s.promised[acceptor], 0)
@@ -74,7 +75,7 @@ export const ballotLemmas = <A, L>(
       return acceptors.every((acceptor) => disregards(state, current.ballot - 1, receiver(leader, state, acceptor))) &&
         current.counted.every((acceptor) => s.promised[acceptor] >= current.ballot)
     }),
-  }
+  })
 }
 
 /** The {@link ballotLemmas} of single-decree Paxos. */

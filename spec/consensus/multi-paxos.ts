@@ -23,6 +23,7 @@ import {
   type State,
   type StateOf,
 } from "../../src/index.ts"
+import { asLemmas } from "../lemma.ts"
 import { type LogVariables, replicatedLog } from "./replicated-log.ts"
 
 /**
@@ -119,7 +120,7 @@ const isDistinct = (values: ReadonlyArray<unknown>): boolean => new Set(values).
 export const boundedServerState = (
   { always }: Pick<Language<LocalStateVariables>, "always">,
   servers: ReadonlyArray<string>,
-): Properties => ({
+): Properties => asLemmas({
   oneVoteKept: always({ s: servers }, ({ state }, { s }) => {
     const { votes } = state[s] as Server
     return votes.every(({ slot }, index) => index === 0 || votes[index - 1].slot < slot)

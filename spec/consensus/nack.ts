@@ -25,6 +25,7 @@ import {
   type State,
   type StateOf,
 } from "../../src/index.ts"
+import { asLemma } from "../lemma.ts"
 import type { CastVote } from "./agreement.ts"
 
 /**
@@ -100,7 +101,7 @@ export const nacks = (
       )
   }
   return {
-    allIsAnswered: deadlockFree((s) =>
+    allIsAnswered: asLemma(deadlockFree((s) =>
       acceptors.every((acceptor) =>
         s.status[acceptor] !== "up" ||
         proposers.every((proposer) =>
@@ -109,11 +110,11 @@ export const nacks = (
           )
         )
       )
-    ),
-    beginsAbove: step(
+    )),
+    beginsAbove: asLemma(step(
       { p: proposers },
       (before, after, { p }) => after.begun[p] === before.begun[p] || (after.highest[p] ?? -1) > (before.told[p] ?? -1),
-    ),
+    )),
   }
 }
 
@@ -162,15 +163,15 @@ export const multiPaxosNacks = (
   }
   const isUp = (s: Service, name: string) => s.status[name] === "up"
   return {
-    allIsAnswered: deadlockFree((s) =>
+    allIsAnswered: asLemma(deadlockFree((s) =>
       servers.every((server) =>
         !isUp(s, server) ||
         servers.every((requester) =>
           sent(s, requester, server).every((request) => isAnswered(s, server, requester, request))
         )
       )
-    ),
-    outbidGivesUp: deadlockFree((s) =>
+    )),
+    outbidGivesUp: asLemma(deadlockFree((s) =>
       servers.every((name) => {
         const { role } = serverOf(s, name)
         return !isUp(s, name) || role._tag === "Follower" ||
@@ -178,8 +179,8 @@ export const multiPaxosNacks = (
             sent(s, other, name).every((received) => received._tag !== "Preempted" || received.ballot < role.ballot)
           )
       })
-    ),
-    promisesNoMore: always(
+    )),
+    promisesNoMore: asLemma(always(
       { envelope: each("network") },
       (s, { envelope: { from, message, to } }) =>
         message._tag !== "Promise" ||
@@ -187,6 +188,6 @@ export const multiPaxosNacks = (
           request._tag !== "Prepare" || request.ballot !== message.ballot ||
           message.votes.every(({ slot }) => slot >= request.slot)
         ),
-    ),
+    )),
   }
 }

@@ -29,6 +29,7 @@ import {
   subsets,
   system,
 } from "../../src/index.ts"
+import { asLemma } from "../lemma.ts"
 import { type AcceptorQuorum, Voting } from "../tla/voting.ts"
 import { agreement, type DecreeVariables } from "./agreement.ts"
 import { highestNackBallot } from "./nack.ts"
@@ -120,19 +121,19 @@ export const singleDecree = (
       ballots: range(0, ballots - 1),
       quorums: quorums.phase2,
     }),
-    heardOnce: language.always({ p: names("p", proposals.length) }, ({ state }, { p }) => {
+    heardOnce: asLemma(language.always({ p: names("p", proposals.length) }, ({ state }, { p }) => {
       const { phase } = state[p] as StateOf<ReturnType<typeof paxosProposer>>
       if (phase._tag === "Idle") return true
       const responders = phase._tag === "Preparing" ? phase.promised : phase.accepted
       return new Set(responders).size === responders.length
-    }),
-    votes: language.refines(abstract, {
+    })),
+    votes: asLemma(language.refines(abstract, {
       maxBal: (s) => s.promised,
       votes: (s) => (acceptor) =>
         (s.votes[acceptor] ?? []).map(({ ballot, value }) => ({
           bal: ballot,
           val: `v${values.indexOf(value) + 1}` as const,
         })),
-    }),
+    })),
   }
 }

@@ -28,6 +28,7 @@ import {
   type StateOf,
   system,
 } from "../../src/index.ts"
+import { asLemma } from "../lemma.ts"
 import { Voting } from "../tla/voting.ts"
 import { promiseSets } from "./single-decree-paxos.ts"
 
@@ -138,13 +139,13 @@ export const slotVotes = (
     ),
     ...Object.fromEntries(slots.map((slot) => [
       `votes in slot ${slot}`,
-      refines(abstract, {
+      asLemma(refines(abstract, {
         maxBal: ({ promised }) => (a) => promised[server.get(a)!],
         votes: ({ cast }) => (a) =>
           cast[server.get(a)!]
             .filter((vote) => vote.slot === slot)
             .map(({ ballot, entry }) => ({ bal: ballot, val: value.get(encode(entry))! })),
-      }),
+      })),
     ])),
   }
 }

@@ -9,6 +9,7 @@
 import type { QuorumSystem, SlotVote } from "../../src/consensus/index.ts"
 import type { Language, Properties, State } from "../../src/index.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
+import { asLemma } from "../lemma.ts"
 import type { SlotVoteVariables } from "./slot-votes.ts"
 
 /**
@@ -40,13 +41,13 @@ export const voteLemmas = (
           votesIn(s, slot).some((vote) => isSameValue(vote.entry, entry) && isQuorum((name) => hasCast(s, name, vote)))
         ),
     ),
-    promisesAreKept: step(
+    promisesAreKept: asLemma(step(
       { server: servers },
       (before, after, { server }) =>
         after.promised[server] >= before.promised[server] &&
         newVotes(before, after, server).every(({ ballot }) => ballot === after.promised[server]),
-    ),
-    votesAreSafe: step(
+    )),
+    votesAreSafe: asLemma(step(
       { server: servers },
       (before, after, { server }) =>
         newVotes(before, after, server).every(({ ballot, entry, slot }) =>
@@ -56,6 +57,6 @@ export const voteLemmas = (
               !isQuorum((name) => hasCast(after, name, rival) || after.promised[name] <= rival.ballot))
           )
         ),
-    ),
+    )),
   }
 }

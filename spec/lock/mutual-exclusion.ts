@@ -28,6 +28,7 @@ import {
   type State,
 } from "../../src/index.ts"
 import type { LockPhase, QueueLockPhase } from "../../src/lock/index.ts"
+import { asLemma } from "../lemma.ts"
 import { withGhost } from "../with-ghost.ts"
 
 /**
@@ -180,10 +181,10 @@ export const holdersOwn = (
   system: Pick<LockSystem, "definition"> & Pick<Language<LockVariables & OwnerVariables>, "always">,
 ): Always => {
   const Server = lockServersOf(system)
-  return system.always(
+  return asLemma(system.always(
     { client: lockClientsOf(system) },
     (s, { client }) => !believes(s, client) || Server.every((server) => s.owner[server] === client),
-  )
+  ))
 }
 
 /**

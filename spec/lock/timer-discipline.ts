@@ -23,6 +23,7 @@ import type {
   sharedLockClient,
   sharedLockServer,
 } from "../../src/lock/index.ts"
+import { asLemma } from "../lemma.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { lockClientsOf, lockServersOf, type LockSystem } from "./mutual-exclusion.ts"
 
@@ -51,12 +52,12 @@ export type AnswerVariables = {
 export const waitersHaveMessageInFlight = (
   system: Pick<LockSystem, "definition"> & Pick<Language<AnswerVariables>, "always">,
 ): Always =>
-  system.always(
+  asLemma(system.always(
     { client: lockClientsOf(system) },
     ({ network, phase }, { client }) =>
       phase[client] !== "waiting" || network.some({ _tag: "Envelope", from: client }) ||
       network.some({ _tag: "Envelope", to: client }),
-  )
+  ))
 
 /**
  * The server of a `fencedLease` has its expiry timer set exactly while the lock has an owner. A client has its term

@@ -20,6 +20,7 @@ import { validateFlags } from "../../src/model/validation/flags.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { failoverManager, failoverServer } from "../../src/replication/index.ts"
+import { asLemma, asLemmas } from "../lemma.ts"
 import type { TimerVariables } from "../timer-discipline.ts"
 import { leads, type PrimaryBackupVariables } from "./primary-backup.ts"
 
@@ -51,7 +52,7 @@ export const failoverProperties = (
   /** `null` is also a valid state of the object, at the start or after a request. */
   const isEmpty = ({ sessions }: Server): boolean =>
     !startsAsNull && sessions?.object === null && Object.keys(sessions.answers).length === 0
-  return {
+  return asLemmas({
     isSuccessor: always({ server: servers }, (s, { server }) => {
       const leading = lastView(s).members[0]
       const { view } = s.state[server] as Server
@@ -62,7 +63,7 @@ export const failoverProperties = (
       { server: servers },
       (s, { server }) => !leads(s, server) || !isEmpty(s.state[server] as Server),
     ),
-  }
+  })
 }
 
 /**
@@ -84,14 +85,14 @@ export const mayTakeOver = (
 ): Always => {
   const { restarts = true, views = "manager" } = knownOptions("mayTakeOver", options, ["restarts", "views"])
   validateFlags(options, ["restarts"])
-  return always({ server: servers }, (s, { server }) => {
+  return asLemma(always({ server: servers }, (s, { server }) => {
     const { sessions } = s.state[server] as Server
     if (s.status[server] !== "up" || !lastView(s, views).complete.includes(server)) return true
     if (sessions === null) return restarts
     return Object.entries(s.history).every(([client, { completed }]) =>
       (sessions.answers[client]?.sequence ?? sessions.expiry?.upTo ?? 0) >= completed.length
     )
-  })
+  }))
 }
 
 /**
@@ -131,13 +132,13 @@ export const monitorsOwnView = (
   { always }: Pick<Language<PrimaryBackupVariables & TimerVariables>, "always">,
   servers: ReadonlyArray<string>,
 ): Always =>
-  always({ server: servers }, (s, { server }) => {
+  asLemma(always({ server: servers }, (s, { server }) => {
     const { sessions, view: { members } } = s.state[server] as Server
     const own = sessions === null ? [] : members[0] === server ? members.slice(1) : members.slice(0, 1)
     return s.timers.where({ _tag: "Timer", process: server }).every(({ timer }) =>
       !servers.includes(timer) || own.includes(timer)
     )
-  })
+  }))
 
 /**
  * A witness that the primary can change `times` times, and that the last view has an active primary.

@@ -17,6 +17,7 @@ import {
 } from "../../src/index.ts"
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { primaryBackupServer, viewService } from "../../src/replication/index.ts"
+import { asLemmas } from "../lemma.ts"
 import { isRunning, type ServiceVariables } from "./replicated-service.ts"
 
 /**
@@ -90,7 +91,7 @@ export const primaryBackupProperties = (
 export const backupsAreCopies = (
   { always, step }: Pick<Language<PrimaryBackupVariables>, "always" | "step">,
   servers: ReadonlyArray<string>,
-): Properties => ({
+): Properties => asLemmas({
   copiesAreTrue: always({ primary: servers, backup: servers }, (s, { backup, primary }) => {
     const [primaryState, backupState] = [s.state[primary] as Server, s.state[backup] as Server]
     if (!leads(s, primary) || s.status[backup] !== "up") return true
@@ -135,11 +136,11 @@ export const viewsChange = (
   },
 ): Properties => {
   validateLimits({ changes })
-  return {
+  return asLemmas({
     fewViews: always(({ state }) => (state[views] as Views).view.number <= 1 + changes),
     leadsComplete: always(({ state }) => {
       const { complete, members } = (state[views] as Views).view
       return complete.includes(members[0])
     }),
-  }
+  })
 }

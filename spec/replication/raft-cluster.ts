@@ -27,6 +27,7 @@ import {
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
 import { type raftClient, type RaftLogEntry, raftObject, type raftServer } from "../../src/replication/index.ts"
+import { asLemma, asLemmas } from "../lemma.ts"
 import { waits } from "../timer-discipline.ts"
 import { isWaiting, type ServiceVariables } from "./replicated-service.ts"
 
@@ -180,14 +181,14 @@ export const seekingClients = (
   type Client = StateOf<ReturnType<typeof raftClient>>
   const numberOf = ({ asked }: Client) => asked?.sequence ?? 0
   return {
-    askSoOften: language.always(
+    askSoOften: asLemma(language.always(
       { client: clients },
       ({ state }, { client }) => numberOf(state[client] as Client) <= requests,
-    ),
-    numbersAreTheirs: language.always(
+    )),
+    numbersAreTheirs: asLemma(language.always(
       { client: clients },
       ({ state }, { client }) => numberOf(state[client] as Client) <= (state[client] as Client).reserved,
-    ),
+    )),
     askAgain: waits(language, clients, ({ waiting }: Client) => waiting ? ["retry"] : []),
   }
 }
@@ -310,7 +311,7 @@ export const changingMembers = (
   },
 ): Properties => {
   validateLimits({ changes })
-  return {
+  return asLemmas({
     fewChanges: always(
       { server: servers },
       ({ state }, { server }) =>
@@ -333,7 +334,7 @@ export const changingMembers = (
       const committed = log.slice(0, commitIndex - snapshot.lastIncludedIndex)
       return encode(membersOf({ log: committed, snapshot })) !== encode(first)
     }),
-  }
+  })
 }
 
 /**

@@ -30,6 +30,7 @@ import {
 } from "../../src/index.ts"
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import { RaftLogEntry, type raftServer } from "../../src/replication/index.ts"
+import { asLemmas } from "../lemma.ts"
 import { isPrefixOfLog } from "./raft-cluster.ts"
 import { Raft } from "./raft.ts"
 
@@ -167,7 +168,7 @@ export const refinesRaft = (
   })
   const abstractEntries = ({ leaders }: Simulated, log: Server["log"]) =>
     log.map(({ term }) => ({ term: 1 + leaders.findIndex((leader) => leader.term === term), members: null }))
-  return {
+  return asLemmas({
     refinesRaft: refines(abstract, {
       term: ({ simulated }) => (server) => simulated[first].terms[server],
       log: ({ simulated, state }) => (server) => abstractEntries(simulated[first], (state[server] as Server).log),
@@ -179,5 +180,5 @@ export const refinesRaft = (
       const { commitIndex, log } = state[server] as Server
       return isPrefixOfLog(log.slice(0, commitIndex), simulated[first].committed)
     }),
-  }
+  })
 }

@@ -9,6 +9,7 @@ import type { Schema } from "effect"
 import type { CommonVariables, Language, Processes, Properties, RecordOf, StateOf } from "../../src/index.ts"
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { supervisedWorker } from "../../src/replication/index.ts"
+import { asLemma } from "../lemma.ts"
 import { type TimerVariables, waits } from "../timer-discipline.ts"
 
 /**
@@ -59,7 +60,9 @@ export const supervised = (
   validateLimits({ maxAttempts })
   type Worker = StateOf<ReturnType<typeof supervisedWorker>>
   return {
-    startedSoOften: language.always({ w: workers }, ({ state }, { w }) => (state[w] as Worker).attempts <= maxAttempts),
+    startedSoOften: asLemma(
+      language.always({ w: workers }, ({ state }, { w }) => (state[w] as Worker).attempts <= maxAttempts),
+    ),
     startsAgain: waits(
       language,
       workers,

@@ -17,6 +17,7 @@ import {
 } from "../../src/index.ts"
 import { validateLimits } from "../../src/model/validation/whole-number.ts"
 import type { fallibleService } from "../../src/service/index.ts"
+import { asLemma, asLemmas } from "../lemma.ts"
 
 /**
  * The variable that these properties read: whether each caller is waiting.
@@ -62,7 +63,7 @@ export const openCalls = (processes: Processes) =>
 export const oneCallAtATime = (
   { always }: Pick<Language<CallerVariables & OpenCalls>, "always">,
   callers: ReadonlyArray<string>,
-) => always({ caller: callers }, ({ open, waits }, { caller }) => open[caller] === Number(waits[caller]))
+) => asLemma(always({ caller: callers }, ({ open, waits }, { caller }) => open[caller] === Number(waits[caller])))
 
 /**
  * The variables that these properties read: the service's health and its number of outages.
@@ -89,10 +90,10 @@ export const boundedOutages = (
   maxOutages: number,
 ): Properties => {
   validateLimits({ maxOutages })
-  return {
+  return asLemmas({
     fewOutages: always(({ state: { service: { outages } } }) => 0 <= outages && outages <= maxOutages),
     outagesEnd: infinitelyOften(({ isWell }) => isWell.service),
-  }
+  })
 }
 
 /**

@@ -21,6 +21,7 @@ import {
   type StateOf,
 } from "../../src/index.ts"
 import type { outboxService } from "../../src/service/index.ts"
+import { asLemma } from "../lemma.ts"
 import { timesDone } from "./idempotency-key.ts"
 
 /**
@@ -77,11 +78,11 @@ export const eventsOfOrders = (
 export const numberedOnce = (
   { always }: Pick<Language<Pick<CommonVariables<Processes>, "state">>, "always">,
 ): Always =>
-  always(({ state }) => {
+  asLemma(always(({ state }) => {
     const { lastId, open, outbox } = state["service"] as StateOf<ReturnType<typeof outboxService>>
     const numbers = [...open, ...outbox].map(({ id }) => id).toSorted((one, other) => one - other)
     return encode(numbers) === encode(range(1, lastId))
-  })
+  }))
 
 /**
  * The liveness properties of events.
@@ -102,5 +103,5 @@ export const outboxLiveness = (
     ({ committed }, { order }) => committed.service.includes(order),
     ({ object }, { order }) => timesDone(object.consumer, order) > 0,
   ),
-  allMarked: infinitelyOften(({ outbox }) => outbox.service.every(({ isSent }) => isSent)),
+  allMarked: asLemma(infinitelyOften(({ outbox }) => outbox.service.every(({ isSent }) => isSent))),
 })

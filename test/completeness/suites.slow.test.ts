@@ -11,11 +11,12 @@ import { pairwiseMatrix } from "../../model-check/suite-definition/pairwise.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { budgetsOf, FAULT_KINDS, namesIn } from "../../model-check/suite-definition/witness.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
-import { isCore } from "../../model-check/suites/core-selection.ts"
+import { isCore, isCoreSuite } from "../../model-check/suites/core-selection.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import type { AnyModel, Property } from "../../src/index.ts"
-import { isDuty } from "../../src/model/properties/duty.ts"
+import { markOf } from "../../src/model/properties/mark.ts"
 import { smallSymmetricRows, SYMMETRIC_SUITES } from "../model-check/suites/symmetric-rows.ts"
+import { GUARANTEES } from "./guarantees.ts"
 import { coversFive } from "./node-count.ts"
 
 /** Load balancers are not distributed, and published specifications and tutorials are not our protocols. */
@@ -90,7 +91,7 @@ const isMonitored = ({ processes = [], variables }: AnyModel): boolean =>
 
 /** A step rule can be a duty too, but it reads no monitor, and has no parameter. */
 const isDutyOfProcess = (property: Property): boolean =>
-  isDuty(property) && "parameters" in property && "process" in property.parameters
+  markOf(property) === "duty" && "parameters" in property && "process" in property.parameters
 
 /** A system that is built again from its definition keeps its monitors, but loses the invariants that read them. */
 const expectDuties = ({ configurations }: Suite): void => {
@@ -99,6 +100,15 @@ const expectDuties = ({ configurations }: Suite): void => {
     return expected.verdict === "holds" && isMonitored(built) && !Object.values(built.properties).some(isDutyOfProcess)
   })
   expect.soft(unread.map(({ name }) => name), "give each of these rows the invariants of its duties").toEqual([])
+}
+
+/** A report says that a change is unsafe if it violates a property that has no mark. */
+const expectGuarantees = ({ configurations, name: suite }: Suite): void => {
+  const unmarked = configurations.flatMap(({ constants, model }) => Object.entries(model(constants).properties))
+    .filter(([, property]) => property.sought === "counterexample" && markOf(property) === undefined)
+  const remedy =
+    "mark each property that a safe change could violate with asLemma, and list the others in guarantees.ts"
+  expect.soft(new Set(unmarked.map(([name]) => name)), remedy).toEqual(new Set(GUARANTEES[suite].split(/\s+/)))
 }
 
 const expectFiveNodes = ({ configurations }: Suite): void => {
@@ -116,6 +126,7 @@ it.each(named)("model-check/suites/%s.ts has all the rows that it needs", (name,
   if (name in CORE_PROTOCOLS) expectCorePairs(suite)
   expectEvidence(suite)
   if (name in CORE_PROTOCOLS) expectDuties(suite)
+  if (isCoreSuite(name)) expectGuarantees(suite)
   const isSymmetric = smallSymmetricRows(suite).length > 0
   const remedy = isSymmetric ? "add it to" : "unless it has lost its symmetry by mistake, remove it from"
   expect(isSymmetric, `${remedy} SYMMETRIC_SUITES in test/model-check/suites/symmetric-rows.ts`)

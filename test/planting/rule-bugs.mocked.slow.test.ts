@@ -5,7 +5,7 @@ import { CORE_SUITES } from "../../model-check/suites/core-selection.ts"
 import { all } from "../support/replay.ts"
 import { hasCounterexample } from "./detection.ts"
 import type { RuleBug } from "./rule-bug.ts"
-import { editedCoreRows, isStale } from "./source-edits.ts"
+import { edit, editedCoreRows, isStale } from "./source-edits.ts"
 
 const subjects = await Promise.all(
   CORE_SUITES.map(async (suite) => ({
@@ -28,4 +28,14 @@ describe.each(subjects)("$suite", ({ bugs, suite }) => {
     expect(properties).toContain(violates)
     expect(hasCounterexample(withoutProperties(model, properties.filter((name) => name !== violates)), row!)).toBe(true)
   })
+})
+
+it("blames no lock server whose free lock keeps its last request number, which no rule reads", async () => {
+  const keeping = edit(
+    "lock/pessimistic-lock",
+    "expire: () => next(free)",
+    "expire: (state) => next({ ...state, owner: null })",
+  )
+  const row = (await editedCoreRows("lock/pessimistic-lock", [keeping])).find(({ name }) => name === "extended-2")!
+  expect(hasCounterexample(row.model(row.constants), row)).toBe(false)
 })

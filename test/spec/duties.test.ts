@@ -13,6 +13,7 @@ import { configurationRows } from "../../model-check/suites/configuration-rows.t
 import { pessimisticLockSuite } from "../../model-check/suites/lock/pessimistic-lock.ts"
 import { type Change, withBug } from "../../model-check/suites/sabotage.ts"
 import { sendsOnly } from "../../spec/duties.ts"
+import { asLemma } from "../../spec/lemma.ts"
 import { dutyInvariants, withDuties } from "../../spec/monitor.ts"
 import { fulfils } from "../../spec/postconditions.ts"
 import { ruleDuties, type Rules, ruleViolations } from "../../spec/step-rules.ts"
@@ -100,6 +101,14 @@ describe("the report of a violated duty", () => {
   })
 })
 
+it("marks a violated lemma of any kind in the report, in JSON and in the summary", () => {
+  const made = pinging({}, {})
+  const outcome = outcomeOf(made.model({ staysSilent: asLemma(made.step(() => false)) }))
+  expect(outcomeText(outcome, plain)).toMatch(/staysSilent \(lemma, step, 1 step\)[^]*A lemma only states/)
+  expect(checkResult(outcome).properties).toMatchObject([{ name: "staysSilent", isLemma: true }])
+  expect(finishedLine(renderOutcome(outcome, asJson))).toContain("(lemma) ✗")
+})
+
 describe("a step rule", () => {
   const rules: Rules<unknown> = {
     answersChange: ({ before, reaction }) => reaction.commands.length > 0 || isSameValue(before, reaction.state),
@@ -180,7 +189,7 @@ describe("a timer that a process should not have, or lacks", () => {
 
   it.each([true, false])("is reported as a duty (busy: %s)", (isBusy) => {
     const text = textOf(isBusy, !isBusy)
-    expect(text).toContain("violated   timers (always for name: worker")
+    expect(text).toContain("violated   timers (duty, always for name: worker")
     expect(text).toContain("guarantees may still hold")
   })
 })

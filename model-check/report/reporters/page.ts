@@ -13,7 +13,7 @@ import { escaped } from "../text/markup.ts"
 import { legible, legibleData } from "../text/string.ts"
 import { fairnessLines } from "../trace/lasso-text.ts"
 import { escapedText, failureSummary, type Reported } from "./junit.ts"
-import { explanationLines } from "./property-text.ts"
+import { explanationLines, markedKind } from "./property-text.ts"
 import { tallyText } from "./summary.ts"
 import { coverageTable, introductionLines, resultText } from "./text.ts"
 
@@ -59,11 +59,11 @@ const narrated = (diagram: SpaceTime, story = diagram): SpaceTime => ({
 })
 
 const traceOf = (property: TextProperty, outcome: TextOutcome): string => {
-  const { kind, name, parameters = "", trace, verdict } = property
+  const { name, parameters = "", trace, verdict } = property
   if (trace?.diagram === undefined) return ""
   const of = parameters === "" ? "" : ` for ${parameters}`
   return drawnTrace(
-    `${verdict} ${name} (${kind}${of})`,
+    `${verdict} ${name} (${markedKind(property)}${of})`,
     paragraph(explanationLines(property, outcome)) + fairnessOf(property),
     narrated(trace.diagram, trace.story),
     verdict === "violated",

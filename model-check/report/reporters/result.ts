@@ -30,9 +30,10 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     asExpected: isAsExpected(outcome),
     ...(differing.length > 0 && { differences: differing }),
     ...(notes.length > 0 && { notes }),
-    properties: report.properties.map((property) =>
-      pick(property, "name", "kind", "verdict", "isDuty", "parameters", "trace", "fairness", "replay", "reachedBy")
-    ),
+    properties: report.properties.map((property) => ({
+      ...pick(property, "name", "kind", "verdict", "isDuty", "isLemma"),
+      ...pick(property, "parameters", "trace", "fairness", "replay", "reachedBy"),
+    })),
     ...pick(report, "coverage", "stuttering", "symmetric", "outside"),
     ...((report.outside ?? 0) > 0 && { withinConstraint: true }),
     ...pick(report, "vacuous", "caught", "remarks", "assumptions"),

@@ -7,6 +7,7 @@
  */
 import type { RoundRobinState } from "../../../src/balance/index.ts"
 import { isSameValue, type Properties } from "../../../src/index.ts"
+import { asLemma } from "../../lemma.ts"
 import type { BalancedSystem } from "../load-balancing.ts"
 
 /** The members in the order of their next turns. */
@@ -26,14 +27,14 @@ const queueOf = (balancer: unknown): ReadonlyArray<string> => {
 export const rotation = ({ always, backends, outcomes, step }: BalancedSystem): Properties => {
   const weighted = new Set(backends.filter(({ weight }) => weight > 0).map(({ name }) => name))
   return {
-    takesTurns: always((s) => {
+    takesTurns: asLemma(always((s) => {
       const queue = queueOf(s.balancer)
       const turn = queue.findIndex((name) => weighted.has(name) && s.status[name] === "healthy")
       return outcomes(s).every(({ backend, state }) =>
         backend === (queue[turn] ?? null) &&
         isSameValue(queueOf(state), [...queue.slice(turn + 1), ...queue.slice(0, turn + 1)])
       )
-    }),
+    })),
     keepsTurn: step((s, t) => {
       const [before, after] = [queueOf(s.balancer), queueOf(t.balancer)]
       const staying = before.filter((name) => after.includes(name))

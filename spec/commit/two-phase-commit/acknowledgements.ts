@@ -5,6 +5,7 @@
  */
 import type { twoPhaseCommitWithPayload } from "../../../src/commit/index.ts"
 import type { Liveness, Properties } from "../../../src/index.ts"
+import { asLemma } from "../../lemma.ts"
 import { participantsOf } from "../atomic-commitment.ts"
 
 type PayloadSystem = ReturnType<typeof twoPhaseCommitWithPayload<string>>
@@ -27,8 +28,8 @@ export const acknowledgedOutcome = (system: PayloadSystem): Properties => {
       const { committed, finished } = s.state.coordinator
       return !finished || (s.decision[p] === (committed ? "committed" : "aborted") && s.state[p].work === null)
     }),
-    staysFinished: step((before, after) =>
-      !before.state.coordinator.finished || after.state.coordinator.finished === true
+    staysFinished: asLemma(
+      step((before, after) => !before.state.coordinator.finished || after.state.coordinator.finished === true),
     ),
     mayFinishCommitted: reachable((s) => s.state.coordinator.finished === true && s.state.coordinator.committed),
     mayFinishAborted: reachable((s) =>

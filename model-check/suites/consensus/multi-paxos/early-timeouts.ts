@@ -4,6 +4,7 @@
  * @module
  */
 import { slotVotes } from "../../../../spec/consensus/slot-votes.ts"
+import { asLemma } from "../../../../spec/lemma.ts"
 import { type LogMessage, majority } from "../../../../src/consensus/index.ts"
 import { andThen, type AnyModel, channelName, encode, type Properties } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
@@ -17,11 +18,11 @@ type Service = ReturnType<typeof serviceOf>
 
 /** No channel between servers holds two copies of a message that can carry entries. */
 const pacing = (service: Service, servers: ReadonlyArray<string>): Properties => ({
-  oneCopyInFlight: service.always({ from: servers, to: servers }, (s: AnyState, { from, to }) => {
+  oneCopyInFlight: asLemma(service.always({ from: servers, to: servers }, (s: AnyState, { from, to }) => {
     const queue: ReadonlyArray<typeof LogMessage.Type> = s.channels[channelName({ from, to })]
     const data = queue.filter((message) => "entry" in message || "votes" in message).map((message) => encode(message))
     return new Set(data).size === data.length
-  }),
+  })),
 })
 
 const modelOf = (heartbeats: number, change?: Change) => (given: ConstantsOf<typeof constants>): AnyModel => {

@@ -4,7 +4,7 @@
  * @module
  */
 import { slotVotes, withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
-import { receivedIn, ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/step-rules.ts"
+import { receivedIn, ruleDuties, type Rules, ruleViolations, sentIn } from "../../../../spec/step-rules.ts"
 import { type LogMessage, majority, multiPaxos, type multiPaxosServer } from "../../../../src/consensus/index.ts"
 import { type StateOf, system } from "../../../../src/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
@@ -49,7 +49,7 @@ const modelOf =
         ...always(of, definition),
         ...slotVotes(of, definition),
         ...leaderProgress(of, definition),
-        ...ruleInvariants(of, checked),
+        ...ruleDuties(of, checked),
         ...hasDuties && duties(of, { ...definition, ...options }, definition.quorums.members),
       })
     return bug === undefined ? service.model(properties(service)) : sabotage(service, bug, properties)

@@ -7,7 +7,7 @@ import { convergedBallot } from "../../../../spec/consensus/multi-paxos.ts"
 import { withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
 import { voteLemmas } from "../../../../spec/consensus/vote-lemmas.ts"
 import { stabilizing } from "../../../../spec/stabilization.ts"
-import { ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/step-rules.ts"
+import { ruleDuties, type Rules, ruleViolations, sentIn } from "../../../../spec/step-rules.ts"
 import { flexible, type LogMessage, majority, multiPaxos } from "../../../../src/consensus/index.ts"
 import { hasQuorum } from "../../../../src/consensus/quorum-system.ts"
 import { type AnyModel, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
@@ -64,7 +64,7 @@ const withOptions =
       servers.filter((name) => s.status[name] !== "stopped" && !cutOff.includes(name))
     const safety = {
       ...always(service, { ...definition, object: withFailures(definition.object) }),
-      ...ruleInvariants(service, rules),
+      ...ruleDuties(service, rules),
       ...consistentRetries(service, definition),
       ...voteLemmas(service, definition.quorums),
       ...further?.(service, definition),

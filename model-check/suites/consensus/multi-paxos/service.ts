@@ -18,6 +18,7 @@ import { multiPaxosNacks } from "../../../../spec/consensus/nack.ts"
 import { answers, clientHistoryRecording } from "../../../../spec/consensus/replicated-log.ts"
 import { slotVotes, withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
 import { logWaits } from "../../../../spec/consensus/timer-discipline.ts"
+import { asLemma } from "../../../../spec/lemma.ts"
 import {
   flexible,
   majority,
@@ -311,12 +312,12 @@ export const leadersApart = (modelOf: (constants: Constants) => AnyModel) => (co
 
 /** Clients send only to their contacts. */
 export const ownContacts: PropertySet = (service, { contacts, quorums }) => ({
-  askingTheirOwn: service.always(
+  askingTheirOwn: asLemma(service.always(
     { c: names("c", contacts.length), s: quorums.members },
     (state, { c, s }) =>
       contacts[Number(c.slice(1)) - 1].some((contact) => contact === s) ||
       !state.network.some({ _tag: "Envelope", from: c, to: s }),
-  ),
+  )),
 })
 
 /** A witness that a request can appear twice in a log. */

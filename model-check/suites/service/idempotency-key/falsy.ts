@@ -4,6 +4,7 @@
  * @module
  */
 import type { Schema } from "effect"
+import { asLemma } from "../../../../spec/lemma.ts"
 import { clientsEventuallyGetResults } from "../../../../spec/service/index.ts"
 import { names, unordered } from "../../../../src/index.ts"
 import { idempotencyKey } from "../../../../src/service/index.ts"
@@ -32,12 +33,12 @@ export const falsyProperties = (system: ReturnType<typeof keyed>, { clients }: C
         (response._tag === "Completed" && response.result === falsySamples(clients)[index])
     })
   ),
-  replaysResults: system.step((before, after) => {
+  replaysResults: asLemma(system.step((before, after) => {
     const [earlier, later] = [before, after].map(({ network }) =>
       Array.from(network).filter(({ message }) => message._tag === "InProgress").length
     )
     return later <= earlier || before.state.service.working.length > 0
-  }),
+  })),
   inTheEnd: clientsEventuallyGetResults(system, names("c", clients)),
 })
 

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { asLemma } from "../../../../spec/lemma.ts"
 import { type Faults, ghost, type GhostStep, system } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { retriesInChain } from "../../../../src/service/index.ts"
@@ -34,4 +35,4 @@ export const countingSurplus = (
 
 /** The first retrier sends a call once, and once more for each failure. */
 export const onlyFailedRepeated = ({ always }: ReturnType<typeof countingSurplus>) =>
-  always((s) => Object.values(s.surplus.s1).every((count) => count <= 0))
+  asLemma(always((s) => Object.values(s.surplus.s1).every((count) => count <= 0)))
