@@ -5,9 +5,10 @@
  */
 import { encode } from "../../../src/model/values/encoding.ts"
 import { product, type Structure, type Tuple, type Value } from "../logic/structure.ts"
-import { isNameSort, isTextSort, mayBeMember } from "../logic/vocabulary.ts"
+import { isNameSort, isPairSort, isTextSort, mayBeMember } from "../logic/vocabulary.ts"
 import { normalKey } from "../symbolic/object.ts"
 import { addressesIn, fill, type Heap, HIDDEN, type Template } from "../symbolic/template.ts"
+import { pairIn, textOf } from "../symbolic/text.ts"
 import { isPlainObject } from "../symbolic/value.ts"
 import { CollectionHeap, type HeapEntry } from "../translation/heap.ts"
 import type { Load } from "../translation/transition.ts"
@@ -56,6 +57,10 @@ export class Tables {
     if (template.kind === "hole") {
       const { heap, sort } = template
       if (heap instanceof CollectionHeap) return this.#allocate(heap, value)
+      if (isTextSort(sort) && isPairSort(sort.base)) {
+        const pair = typeof value === "string" ? pairIn(sort, value) : undefined
+        return pair === undefined ? undefined : [pair]
+      }
       if (isTextSort(sort)) {
         const { after, base, before } = sort
         const inner = typeof value === "string" ? value.slice(before.length, value.length - after.length) : ""
@@ -121,7 +126,7 @@ export class Tables {
 export const loaderOf = ({ elements, tuples, value }: Structure): Load => {
   const load: Load = (template, holes) =>
     fill(template, ({ heap, sort }, index) => {
-      if (isTextSort(sort)) return `${sort.before}${holes[index]}${sort.after}`
+      if (isTextSort(sort)) return textOf(sort, holes[index])
       return heap instanceof CollectionHeap ? contents(heap, holes[index]) : holes[index]
     })
   const contents = ({ columns, kind, length }: CollectionHeap, address: Value): unknown => {

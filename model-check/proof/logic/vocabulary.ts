@@ -50,18 +50,37 @@ export interface NameSort extends FiniteSort {
   /** The sets of more than half of the names. */
   readonly majorities: FiniteSort
   readonly isInMajority: (majority: Formula, name: Formula) => Formula
+  /** The pairs of one of these names and one of `second`. The first call declares them. */
+  readonly pairsWith: (second: NameSort) => PairSort
 }
 
-/** The strings with a name or an integer between two texts. To the solver it is the sort `base`. */
+/** The ordered pairs of names of two sorts. In a finite instance, the pair of `p1` and `q2` is `p1.q2`. */
+export interface PairSort extends FiniteSort {
+  readonly first: NameSort
+  readonly second: NameSort
+  readonly pair: (first: Formula, second: Formula) => Formula
+}
+
+/** The strings with a name, an integer or a pair between two texts. To the solver it is the sort `base`. */
 export interface TextSort extends Sort {
   readonly base: Sort
   readonly before: string
+  /** The text between the names of a pair. */
+  readonly between: string
   readonly after: string
 }
 
 export const isTextSort = (sort: Sort): sort is TextSort => "base" in sort
 
 export const isNameSort = (sort: Sort): sort is NameSort => "prefix" in sort
+
+export const isPairSort = (sort: Sort): sort is PairSort => "pair" in sort
+
+/** The element of a {@link PairSort} with these names. */
+export const pairOf = (first: Value, second: Value): string => `${first}.${second}`
+
+/** The inverse of {@link pairOf}. */
+export const namesOfPair = (pair: Value): ReadonlyArray<string> => String(pair).split(".")
 
 /** Whether a string is one of the names of a sort, in some instance. */
 export const mayBeMember = ({ prefix }: NameSort, name: string): boolean =>
@@ -200,7 +219,48 @@ export class Vocabulary {
       (values, [number, name]) => allMajorities(values)[number as number].includes(name),
       (has) => [intersection(sort, [majorities, has], [majorities, has])],
     )
-    return Object.assign(sort, { prefix, count, index, member, precedes, majorities, isInMajority })
+    const pairs = new Map<NameSort, PairSort>()
+    const pairsWith = (second: NameSort): PairSort => pairs.getOrInsertComputed(second, () => this.#pairs(made, second))
+    const made: NameSort = Object.assign(sort, {
+      prefix,
+      count,
+      index,
+      member,
+      precedes,
+      majorities,
+      isInMajority,
+      pairsWith,
+    })
+    return made
+  }
+
+  /** The only axiom says that `pair` has two inverses, and so is injective. */
+  #pairs(first: NameSort, second: NameSort): PairSort {
+    const hint = `pair.${first.prefix}.${second.prefix}`
+    const sort = this.sort(
+      hint,
+      (values) => first.elements(values).flatMap((one) => second.elements(values).map((other) => pairOf(one, other))),
+    )
+    const [firstOf, secondOf] = [first, second].map((result, position) =>
+      this.declare(`${hint}.${position}`, {
+        parameters: [sort],
+        result,
+        isStructural: true,
+        meaning: (_, [pair]) => namesOfPair(pair)[position],
+      })
+    )
+    const [i, j] = [apply("i"), apply("j")]
+    const pair = this.declare(hint, {
+      parameters: [first, second],
+      result: sort,
+      isStructural: true,
+      meaning: (_, [one, other]) => pairOf(one, other),
+      axioms: (pair) => [forall(
+        [{ name: "i", sort: first.name }, { name: "j", sort: second.name }],
+        and(equal(firstOf(pair(i, j)), i), equal(secondOf(pair(i, j)), j)),
+      )],
+    })
+    return Object.assign(sort, { first, second, pair })
   }
 }
 

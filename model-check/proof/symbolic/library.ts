@@ -13,6 +13,7 @@ import { operate } from "./operators.ts"
 import { onlyElement, somePair } from "./order.ts"
 import { deferred, Failure } from "./paths.ts"
 import { placeIn, Refusal } from "./refusal.ts"
+import { replaceSagaValidators, type SagaValidators } from "./saga-validators.ts"
 import {
   ABSENT,
   arbitrary,
@@ -26,7 +27,7 @@ import {
 } from "./value.ts"
 
 /** The exports of the rewritten modules of the library. */
-interface Library {
+interface Library extends SagaValidators {
   readonly andThen: Function
   readonly majority: Function
   readonly returnedJson: Function
@@ -90,7 +91,8 @@ const grouped = (items?: unknown, keyOf?: unknown): object => {
 }
 
 /** Registers the translations. */
-export const replaceLibrary = ({ andThen, majority, returnedJson, untyped: { next } }: Library): void => {
+export const replaceLibrary = (library: Library): void => {
+  const { andThen, majority, returnedJson, untyped: { next } } = library
   replacements.set(next, (state, ...commands) => {
     if (isPlainObject(state)) stacks.set(state, shortStack())
     const all = argumentList(commands)
@@ -104,6 +106,7 @@ export const replaceLibrary = ({ andThen, majority, returnedJson, untyped: { nex
   })
   replacements.set(Map.groupBy, (...args) => grouped(...unspread(args)))
   replaceCallbackWrappers(returnedJson)
+  replaceSagaValidators(library)
   replacements.set(only, (all) => exactOr(() => onlyElement(partsOf(all)), arbitrary))
   replacements.set(isUniqueBy, (all, keyOf) => {
     const keys = map(partsOf(all), (element) => call(keyOf, [element]))

@@ -80,6 +80,7 @@ const install = async (): Promise<void> => {
   const paths = [
     "src/consensus/quorum-system",
     "src/service/returned-json",
+    "src/service/saga/step",
     "src/system/process/process",
     "model-check/proof/symbolic/machine",
   ]

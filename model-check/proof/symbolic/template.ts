@@ -41,7 +41,8 @@ export const keyOf = (template: Template): string => {
       return JSON.stringify(template.value) ?? "undefined"
     case "hole":
       if (isTextSort(template.sort)) {
-        return `<${JSON.stringify([template.sort.before, template.sort.name, template.sort.after])}>`
+        const { after, before, between, name } = template.sort
+        return `<${JSON.stringify([before, name, between, after])}>`
       }
       return `<${(template.heap ?? template.sort).name}>`
     case "struct":

@@ -26,6 +26,7 @@ import { call, trust, trustAll } from "../symbolic/calls.ts"
 import { allNames, interval, list, nameSortOf, subset } from "../symbolic/list.ts"
 import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
 import { Refusal, refuse } from "../symbolic/refusal.ts"
+import { whileBuilding } from "../symbolic/saga-validators.ts"
 import { opaque, term, termOf } from "../symbolic/value.ts"
 
 /** A definition, evaluated symbolically. Its system and its statements hold symbolic values. */
@@ -181,7 +182,8 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
       return trustAll(statementConstructors)
     },
   })
-  const statements = onEveryPath("a definition", () => call(define, [any])) as SymbolicDefinition["statements"]
+  const run = () => whileBuilding(() => call(define, [any]))
+  const statements = onEveryPath("a definition", run) as SymbolicDefinition["statements"]
   return {
     system: systems.length === 1 ? systems[0] : refuse("a definition that does not call system exactly once"),
     statements,

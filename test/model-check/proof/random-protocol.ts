@@ -168,6 +168,29 @@ export const random = proof({ name: "random", module: import.meta.url }, (any) =
 })`
 }
 
+/** A process records pairs of names under keys, and claims to mistake none for another. The bug needs four names. */
+export const pairKeys = (pick: Chooser, isInjective: boolean): string => {
+  const [before, between, after] = [["", "k:"], ["", "1", ": ", "p"], ["", "2", "!"]].map(pick)
+  const key = (a: string, b: string): string => `\`${before}\${${a}}${between}\${${b}}${after}\``
+  const other = isInjective ? key("a", "b") : pick([key("b", "a"), key("b", "b"), key("a", "a")])
+  return `
+const { input, next, process } = machine({
+  durable: { keys: Schema.Array(Schema.String), last: Schema.NullOr(Schema.Struct({ a: Schema.String, b: Schema.String })) },
+})
+export const random = proof({ name: "random", module: import.meta.url }, (any) => {
+  const nodes = any.names("p")
+  const keyOf = (a, b) => nodes.indexOf(a) > 2 ? ${other} : ${key("a", "b")}
+  const put = input({ a: nodes, b: nodes }, (_, { a, b }) => next({ keys: [keyOf(a, b)], last: { a, b } }))
+  const { always } = any.system({ processes: [named("log", process({ initial: { keys: [], last: null }, inputs: { put } }))] })
+  return {
+    claim: always("", (s) => {
+      const { keys, last } = s.state("log")
+      return nodes.every((a) => nodes.every((b) => keys.includes(keyOf(a, b)) === (last?.a === a && last.b === b)))
+    }),
+  }
+})`
+}
+
 /** A server gives each ticket to one waiting node, and announces the holders. The bug is to pick one that it keeps. */
 export const tickets = (pick: Chooser, isCorrect: boolean): string => {
   const take = pick(

@@ -12,7 +12,7 @@ import { system } from "../../../src/system/system.ts"
 import { reaching } from "../../support/reaching.ts"
 import { replay } from "../../support/replay.ts"
 import { proofsOf } from "./modules.ts"
-import { choices, type Chooser, mappedPairs, requests, tickets } from "./random-protocol.ts"
+import { choices, type Chooser, mappedPairs, pairKeys, requests, tickets } from "./random-protocol.ts"
 import { resultOf } from "./solver.ts"
 
 /** The explicit checker's verdict on a claim, with the engine's own faults: those that a scope names. */
@@ -73,6 +73,8 @@ const KINDS: ReadonlyArray<readonly [string, (pick: Chooser) => string | Promise
   ["the wrong end of a queue", (pick) => tickets(pick, false), /not-inductive: waiting.*violated$/s],
   ["an injective map", (pick) => mappedPairs(pick, true), /proved {2}claim.*no failure$/s],
   ["a map with collisions", (pick) => mappedPairs(pick, false), /it maps two elements.*size [45]: violated$/s],
+  ["keys of two names", (pick) => pairKeys(pick, true), /proved {2}claim.*no failure$/s],
+  ["keys that collide", (pick) => pairKeys(pick, false), /not-inductive.*\(p: 4\).*size 4: violated$/s],
 ]
 
 describe("a proved claim holds in the explicit checker at sizes 1 to 5, with the faults of its scope", () => {

@@ -148,6 +148,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
     int: [
       "({ [`k:${$name}`]: $int, [`n-${s.n}`]: 7 }[$bool ? `k:${$name}` : `n-${m.a}`] ?? 9)",
       "(Object.fromEntries(s.xs.map((X) => [`k:${X}`, s.r[X] ?? 7]))[m.c ? `k:${$name}` : $name] ?? 9)",
+      "({ [`${$name}: ${$name}`]: $int, [`k:${$name}${$name}`]: 7 }[$bool ? `${$name}: ${$name}` : `k:${from}${self}`] ?? 9)",
       "(Object.fromEntries(range(0, s.n).map((X) => [`n-${X}`, X + 1]))[`n-${m.a}`] ?? 9)",
     ],
     bool: [
@@ -156,6 +157,9 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       ...["(`k:${$name}` === $name)", "(`${s.n}.` === s.n)", "(typeof `#${s.n}` === 'string' && !!`#${s.n}`)"],
       "$list.map((X) => $bool ? `a:${X}` : `b:${X}`).includes(`a:${$name}`)",
       "(new Set([...$list.map((X) => `k:${X}`), $name]).size > 2)",
+      ...["", "1", ": ", "p1."].map((text) => `(\`\${$name}${text}\${$name}\` === \`\${$name}${text}\${$name}\`)`),
+      ...["(`${$name}:${$name}` === $name)", "(`${$name}:${$name}` === 'p:')", "(`${$name}:${self}` === `k:${from}`)"],
+      "$list.map((X) => `(${X}, ${$name})`).includes(`(${$name}, ${from})`)",
     ],
   },
   lists: {

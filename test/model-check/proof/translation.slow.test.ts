@@ -99,6 +99,8 @@ describe("the translation agrees with plain evaluation", () => {
   it.each([
     "next({ ...s, o: m.c ? `k:${from}` : `n-${m.a}`, b: s.o === `k:${m.w}` || s.o === `n-${s.n}` })",
     "next({ ...s, r: { ...s.r, [`k:${from}`]: (s.r[`k:${m.w}`] ?? 0) + 1 } })",
+    "next({ ...s, r: { ...s.r, [`${from}: ${$name}`]: (s.r[`${from}: ${m.w}`] ?? 0) + 1 }, b: Object.keys(s.r).includes(`${from}: ${self}`) })",
+    "next({ ...s, o: `[${from}.${self}]`, b: s.o === `[${self}.${from}]` }, send(from, { ...m, w: `${self}1${from}` }))",
     "next({ ...s, xs: [...s.xs, `n/${m.a}/x`], b: s.xs.includes(`n/${s.n}/x`) }, send(from, { ...m, w: `k:${self}` }))",
     "next({ ...s, json: s.json === undefined ? [$int, $name, null, m.c][Math.abs(m.a % 4)] : s.json === s.n })",
     "next({ ...s, n: tryCallback('f', () => returnedJson('f', { a: $int }), () => m).a })",
@@ -157,6 +159,19 @@ describe("the translation agrees with plain evaluation", () => {
       expect(path.isIgnored).toBe(false)
     })
     await fc.assert(agrees, { ...replay, numRuns: models(60) })
+  })
+
+  it("for an input whose parameter is a template string", async () => {
+    const input =
+      "mark: input({ o: all.map((p) => `k:${p}`) }, (s, { o }) => next({ ...s, o, b: o === `k:${self}` })), go:"
+    const [proof] = await proofsOf(nodeProof("a", "next(s)").replace("go:", input))
+    const instance = instantiate(proof.define, 3)
+    const agreement = new Agreement(await translationOf(proof), instance)
+    const agrees = fc.property(snapshots(3, false), fc.constantFrom("k:p1", "k:p2", "k:p3"), (before, o) => {
+      const step: Occurrence = { process: "p1", event: { _tag: "Input", input: "mark", args: { o } } }
+      expect(agreement.checkStep(before, step, advance(instance, before, step))[1].isIgnored).toBe(false)
+    })
+    await fc.assert(agrees, { ...replay, numRuns: models(20) })
   })
 
   it("for findIndex with a focus, on a list that is filtered", async () => {
@@ -245,7 +260,12 @@ describe("code outside the subset", () => {
     "`${from}` === 'p1'": "converting an unknown name",
     "`p${m.a}` === from": "converting an unknown number",
     "`-${m.a}` in s.g": "converting an unknown number",
-    "`${from}:${self}` === ''": "converting an unknown name",
+    "`${m.a}${s.n}` === `${s.n}${m.a}`": "converting an unknown number",
+    "`${from}${m.a}` === `${self}${s.n}`": "converting an unknown name",
+    "`${from}:${self}:${m.w}` === ''": "converting an unknown name",
+    "`${from}:${self}` === 'p1:p2'": "may equal a string of another form",
+    "`${from}1${self}` === `${m.w}${self}`": "may equal a string of another form",
+    "`${from}:${self}` === `${from}:p1`": "may equal a string of another form",
     "`k:${m.a}` === 'k:1'": "may equal a string of another form",
     "`k:${m.a}` === `k:1${s.n}`": "may equal a string of another form",
     "new Set([`k:p${m.a}`, `k:${from}`]).size > 1": "may equal a string of another form",

@@ -216,6 +216,7 @@ describe("a mistake that would make a proof vacuous", () => {
 
   it.each([
     ["s.n < 40 ? next({ n: s.n + 1 }) : ignore", /proved {2}claim/],
+    ["s.n < 40 && all.length === 2 ? next({ n: s.n + 1 }) : ignore", /proved {2}claim/],
     ["s.n < 0 ? next({ n: 1 }) : ignore", /never take a step: a input up/],
   ])("is distinguished from a query that is too large, for the input %s", async (up, report) => {
     // Only a run of more than 30 steps, and so no walk, reaches the input `down`.
@@ -225,6 +226,7 @@ describe("a mistake that would make a proof vacuous", () => {
       ask: (query, read) => real.ask(query, (answer, session) => read(answer === "sat" ? "unknown" : answer, session)),
     }
     const text = single(counter, `initial: { n: 0 }, inputs: { ${inputs}, stay: input((s) => next(s)) }`, "s.n >= 0")
+      .replace("const { always }", "const all = any.names('p'), { always }")
     expect(proofText(await plainResultFor(text, {}, unsure))).toMatch(report)
   })
 
@@ -706,6 +708,7 @@ it.each([
 it.each([
   ["a process whose name is computed", nodeProof("a", "next(s)").replace("named(name,", "named(`node:${name}`,")],
   ["a template string around a number as the name of a timer", nodeProof("a", "next(s, setTimer(`t:${m.a}`))")],
+  ["around two names as the name of a timer", nodeProof("a", "next(s, setTimer(`${self}:${from}`))")],
   ["may equal a string of another form", nodeProof("a", "next(s, setTimer(`wake:${from}`), cancelTimer('wake:p1'))")],
   ["may equal a string of another form", nodeProof("a", "next({ ...s, xs: [`k:${m.a}`, 'k:1'] })")],
   ["a Schema.Json", nodeProof("a", "next({ ...s, json: m })")],
