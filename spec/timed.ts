@@ -41,33 +41,22 @@ export interface Lateness<S> {
   readonly isAwake: (state: S) => boolean
 }
 
-/** A clock at the reference clock's rate, timers that are neither early nor late, and a bound on message delay. */
-export interface Synchrony {
-  /** The ticks by which the process's clock is ahead of the reference clock. */
-  readonly offset: number
-  /** A message that is older than this is lost. */
-  readonly maxDelay: number
-}
-
 /**
  * The same process with a time. Its timers become the input `timeout`.
  *
  * @param messages - its messages, each with the further field `sentAt`.
- * @param bounds - without it, timers are never early, and may be arbitrarily late.
- * @throws InvalidDefinition when the process starts with a command, has an unforced field, or reads its clock
- *   without {@link Synchrony}.
+ * @param lateness - without it, timers are never early, and may be arbitrarily late.
+ * @throws InvalidDefinition when the process starts with a command, has an unforced field, or reads its clock.
  */
 export const timed = <S extends object, M extends Tagged, T extends string>(
   inner: Process<S, any, any, any, T, any>,
   messages: Schema.Schema<M>,
-  bounds?: Lateness<S> | Synchrony,
+  lateness?: Lateness<S>,
 ): Process<S & Time<T>, M> => {
   if (inner.start.commands.length > 0 || Object.keys(inner.unforced).length > 0) {
     throw invalid("timed supports neither commands at the start nor unforced fields")
   }
-  const synchrony = bounds !== undefined && "maxDelay" in bounds ? bounds : undefined
-  const lateness = bounds !== undefined && "maxDelay" in bounds ? { margin: 0, isAwake: () => true } : bounds
-  const mayBeEarly = lateness !== undefined && synchrony === undefined
+  const mayBeEarly = lateness !== undefined
   const timers = Object.keys(inner.timers) as Array<T>
   const byName = <K extends string, A>(names: ReadonlyArray<K>, value: (name: K) => A) =>
     Object.fromEntries(names.map((name) => [name, value(name)]))
@@ -93,10 +82,9 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
       from: from!,
       isDue: (timer) =>
         mustBeDue(ends[timer as T], time) ||
-        ((synchrony !== undefined || isDue[timer as T]) && mayBeDue(ends[timer as T], time)),
+        (isDue[timer as T] && mayBeDue(ends[timer as T], time)),
       get now(): number {
-        if (synchrony === undefined) throw invalid("timed needs synchrony for a process that reads its clock")
-        return time + synchrony.offset
+        throw invalid("timed supports no process that reads its clock")
       },
     })
     if (reaction._tag !== "Next") return reaction
@@ -120,7 +108,6 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
       Object.keys(inner.receive),
       (tag) => (state: State, { sentAt, ...message }: { sentAt: number }, { from }: MessageContext) => {
         if (sentAt > state.time) return defer
-        if (synchrony !== undefined && state.time > sentAt + synchrony.maxDelay) return ignore
         return run(state, (own, context) => inner.receive[tag](own, message, context), from)
       },
     ),
@@ -136,13 +123,11 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
         // A timer that stayed set would stop time, and so hide a handler that ignores it.
         return reaction._tag === "Next" ? reaction : next(fired)
       }),
-      ...synchrony === undefined && {
-        drift: input(
-          { timer: timers },
-          (state: State, { timer }: { timer: T }) =>
-            next({ ...state, isDue: { ...state.isDue, [timer]: !state.isDue[timer] } }),
-        ),
-      },
+      drift: input(
+        { timer: timers },
+        (state: State, { timer }: { timer: T }) =>
+          next({ ...state, isDue: { ...state.isDue, [timer]: !state.isDue[timer] } }),
+      ),
       tick: input((state: State) =>
         lateness?.isAwake(state) && timers.some((timer) => mustBeDue(state.ends[timer], state.time + 1))
           ? ignore
@@ -161,6 +146,6 @@ type Timed<E, M extends Tagged> = E extends Named<infer N, infer P>
 export const allTimed = <L extends Processes, M extends Tagged>(
   processes: L,
   messages: Schema.Schema<M>,
-  boundsOf: (name: L[number]["name"]) => Lateness<any> | Synchrony | undefined,
+  latenessOf: (name: L[number]["name"]) => Lateness<any> | undefined,
 ): ReadonlyArray<Timed<L[number], M>> =>
-  processes.map(({ name, process }) => named(name, timed(process, messages, boundsOf(name))) as Timed<L[number], M>)
+  processes.map(({ name, process }) => named(name, timed(process, messages, latenessOf(name))) as Timed<L[number], M>)

@@ -65,15 +65,15 @@ export const PROOF_LIMITS: { readonly [proof: string]: ProofLimits } = {
   "service/circuit-breaker/probe": {},
   "service/circuit-breaker/threshold": {},
   "service/deadline": {
-    gap: "The proof is for a chain of any length, in which one caller makes a single call.",
-    assumption: "The proof assumes bounded delay, exact timers, and no duplication, pause or restart.",
+    assumption: "The proof assumes bounded delay, exact timers, and no duplication, pause, restart or replaced call.",
   },
+  "service/deadline/timeout": { assumption: "The proof assumes bounded delay, exact timers, and no pause." },
   "service/idempotency-key": KEYS_STAY,
   "service/idempotency-key/requests": KEYS_STAY,
   "service/retry-budget": ONE_RETRIER,
   "service/retry-budget/attempts": ONE_RETRIER,
   "service/retry-budget/payload": ONE_RETRIER,
-  "service/saga": { gap: "The proof is for any number of sagas, each with three steps that all have compensations." },
+  "service/saga": { assumption: "The proof assumes that all sagas have the same steps, each at its own service." },
   "service/transactional-outbox": KEYS_STAY,
   "service/transactional-outbox/orders": {},
 }

@@ -8,6 +8,7 @@ import type { ProofInstance } from "../../src/system/proof/instance.ts"
 /** By the name of an unknown. `null` stands for a device of the proof, which restricts no run of the protocol. */
 const WORDS: { readonly [unknown: string]: string | null | undefined } = {
   attempts: "any number of attempts",
+  "bound on ids and timeouts": "any number of calls with any ids and timeouts",
   calls: "any number of calls",
   clientCode: null,
   "clock offset": "any offsets between the clocks",
@@ -19,6 +20,7 @@ const WORDS: { readonly [unknown: string]: string | null | undefined } = {
   failures: "any threshold of failures",
   "first cursor": "any first backend",
   key: "any assignment of keys to clients",
+  "kind of step": "any valid choice of compensations and retriable steps",
   largestIndex: "logs of any length",
   largestNumber: "any sequence and view numbers in responses",
   lease: "any length of the lease",
@@ -31,6 +33,7 @@ const WORDS: { readonly [unknown: string]: string | null | undefined } = {
   "next timeout": "any timeout for each service",
   operationCode: null,
   period: "any interval between heartbeats",
+  pivot: "any pivot",
   proposal: "any assignment of values to proposers",
   rank: "any fixed order of the candidates",
   refusedAt: "a rejection at any step",
@@ -40,6 +43,7 @@ const WORDS: { readonly [unknown: string]: string | null | undefined } = {
   rounds: "any number of ballots",
   term: "any time for which a client relies on its lease",
   timeout: "any timeout",
+  "timeout shift": "any timeout for each caller",
   update: "any amounts to add",
   watched: null,
 }

@@ -1,8 +1,9 @@
 /**
  * # Proof of deadline propagation
  *
- * In a chain of any length, no service works on a call for which the previous process has stopped waiting. A process
- * stops only at its deadline, which is later than the next service's, or on that service's response.
+ * For any number of callers and a chain of any length, no service works on a call for which the previous process has
+ * stopped waiting. A process stops only at its deadline, which is later than the next service's, or on that service's
+ * response. The deployed caller calls once; `deadline/timeout-proof.ts` covers calls that replace each other.
  *
  * @module
  */
@@ -10,89 +11,78 @@ import { Schema } from "effect"
 import { callTimer } from "../../src/service/call.ts"
 import { minAllowance } from "../../src/service/deadline.ts"
 import { deadlineProcesses } from "../../src/service/deadline/constructors.ts"
+import { named } from "../../src/system/blueprint.ts"
 import { ghost, type GhostStep } from "../../src/system/process/ghost.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
-import { allTimed, timed } from "../timed.ts"
+import { firesAt, synchronous, TIMING } from "./deadline/adapter.ts"
 
-const stamped = { caller: Schema.String, id: Schema.Int, sentAt: Schema.Int }
-const messages = Schema.TaggedUnion({
-  TimedCall: { ...stamped, request: Schema.Json, left: Schema.Int },
-  Answer: { ...stamped, result: Schema.Json },
-  Failed: stamped,
-})
+const Callers = Schema.Array(Schema.String)
 
-const adapter = {
-  timing:
-    "all clocks run at the same rate, timers are neither early nor late, a message arrives within a maximum delay " +
-    "or never, the allowance is at least minAllowance, and the caller's timeout exceeds it",
-  excludes: ["a process that is paused or crashes while it waits"],
-}
-
-/** Whether a service has ever received a call, and whether it has ever made one. */
+/** The callers whose call a service has received, and those whose call it has forwarded. */
 const pastOf = <N extends string>(services: ReadonlyArray<N>) =>
   ghost({
     of: services,
-    schema: Schema.Struct({ wasCalled: Schema.Boolean, hasCalled: Schema.Boolean }),
-    initial: { wasCalled: false, hasCalled: false },
-    next: (past, { event, reaction: { commands } }: GhostStep<unknown>) => ({
-      ...past,
-      ...event._tag === "Message" && event.message._tag === "TimedCall" && { wasCalled: true },
-      ...commands.some((command) => command._tag === "Send" && command.message._tag === "TimedCall") &&
-        { hasCalled: true },
-    }),
+    schema: Schema.Struct({ received: Callers, forwarded: Callers }),
+    initial: { received: [], forwarded: [] },
+    next: ({ forwarded, received }, { event, reaction: { commands } }: GhostStep<unknown>) => {
+      const callerOf = (message: any): ReadonlyArray<string> => message._tag === "TimedCall" ? [message.caller] : []
+      return {
+        received: [...received, ...event._tag === "Message" ? callerOf(event.message) : []],
+        forwarded: [...forwarded, ...commands.flatMap((one) => one._tag === "Send" ? callerOf(one.message) : [])],
+      }
+    },
   })
 
 /**
- * The proof that no service works on a call after its caller has given up, for a chain of any length.
+ * The proof that no service works on a call after its caller has given up, for any number of callers and a chain of any
+ * length.
  *
  * @category Proofs
  */
 export const deadlineProof: Proof = proof({ name: "service/deadline", module: import.meta.url }, (any) => {
-  const services = any.names("s", "services")
+  const [callers, services] = [any.names("c", "callers"), any.names("s", "services")]
   const maxDelay = any.integer("maxDelay", 0)
   const allowance = minAllowance({ min: 0, max: maxDelay }) + any.integer("excess", 0)
-  const offset = any.integers("clock offset", services)
-  any.fixed("calls", 1)
-  const timeout = any.integer("timeout", 1)
-  const deployed = deadlineProcesses(services, allowance, any.fixed("mayOutlive", false))
+  const [shift, offset] = [any.integers("timeout shift", callers), any.integers("clock offset", services)]
+  const deployed = deadlineProcesses(callers, services, allowance, any.fixed("mayOutlive", false))
   const chain = deployed.services(any.integers("next timeout", services, 1))
-  const caller = {
-    name: "c1" as const,
-    // The constructor compares two unknowns, which the prover allows only while it builds a process.
-    get process() {
-      // A timeout that is too short stands for one with which small instances reach the second service.
-      const valid = [timeout, 3 * allowance].find((ticks) => ticks >= allowance + 1) ?? allowance + 1
-      return timed(deployed.caller(valid), messages, { maxDelay, offset: 0 })
-    },
-  }
+  type Caller = (typeof callers)[number]
+  type Service = (typeof services)[number]
+  // This can be every valid timeout. It is written so that small instances have time to reach the second service.
+  const timeoutOf = (c: Caller) => Math.max(allowance + 1, 3 * allowance + shift(c))
   const { always, lemma } = any.system({
-    processes: [caller, ...allTimed(chain, messages, (name) => ({ maxDelay, offset: offset(name) }))],
+    processes: [
+      ...callers.map((c) => named(c, synchronous(deployed.caller(c, timeoutOf(c)), maxDelay, 0))),
+      ...chain.map(({ name, process }) => named(name, synchronous(process, maxDelay, offset(name)))),
+    ],
     ghosts: { past: pastOf(services) },
     duplication: false,
     recovery: false,
-    adapter,
+    adapter: { timing: TIMING, excludes: ["a process that is paused or crashes while it waits"] },
   })
   type View = ViewOf<typeof always>
-  type Service = (typeof services)[number]
 
-  const callOf = (s: View, service: Service) => s.state(service).underWay["c1"]
-  const isPrevious = (name: string, service: Service) =>
-    services.indexOf(service) === 0
-      ? name === "c1"
-      : services.indexOf(name as Service) + 1 === services.indexOf(service)
+  const everyHop = (holds: (c: Caller, service: Service) => boolean) =>
+    services.every((service) => callers.every((c) => holds(c, service)))
+  const callOf = (s: View, c: Caller, service: Service) => s.state(service).underWay[c]
+  const callsTo = (s: View, c: Caller, to: Service) => s.sent("TimedCall", { to }).filter(({ caller }) => caller === c)
+  const hasReceived = (s: View, c: Caller, service: Service) => s.ghost(service, "past").received.includes(c)
+  const hasForwarded = (s: View, c: Caller, service: Service) => s.ghost(service, "past").forwarded.includes(c)
+  const isPrevious = (name: string, c: Caller, service: Service) =>
+    services.indexOf(service) === 0 ? name === c : services.indexOf(name as Service) + 1 === services.indexOf(service)
   /** Tests the process that calls a service, which is the caller or another service. */
   const previous = (service: Service, ofCaller: () => boolean, ofService: (other: Service) => boolean) =>
     services.indexOf(service) === 0
       ? ofCaller()
-      : services.every((other) => !isPrevious(other, service) || ofService(other))
-  const isAwaitedBeyond = (s: View, service: Service, deadline: number) =>
+      : services.every((other, index) => index + 1 !== services.indexOf(service) || ofService(other))
+  const isAwaitedBeyond = (s: View, c: Caller, service: Service, deadline: number) =>
     previous(service, () => {
-      const caller = s.state("c1")
-      return caller.time > deadline || (caller.outcome === "waits" && (caller.ends.timeout ?? deadline) > deadline)
+      const { outcome, time, timers } = s.state(c)
+      return time > deadline || (outcome === "waits" && timers.every(({ end }) => end > deadline))
     }, (other) => {
       if (s.state(other).time > deadline) return true
-      const call = callOf(s, other)
+      const call = callOf(s, c, other)
       return call !== undefined && call.until - offset(other) > deadline
     })
   const uses = ["callsHaveTimers", "calledOnce", "callsWereMade"]
@@ -101,12 +91,12 @@ export const deadlineProof: Proof = proof({ name: "service/deadline", module: im
     notInVain: always(
       "While a service has a call, the process that made it is waiting for the response.",
       (s) =>
-        services.every((service) => {
+        everyHop((c, service) => {
           const { time } = s.state(service)
-          return callOf(s, service) === undefined || previous(
+          return callOf(s, c, service) === undefined || previous(
             service,
-            () => s.state("c1").time !== time || s.state("c1").outcome === "waits",
-            (other) => s.state(other).time !== time || callOf(s, other)?.isPassedOn === true,
+            () => s.state(c).time !== time || s.state(c).outcome === "waits",
+            (other) => s.state(other).time !== time || callOf(s, c, other)?.isPassedOn === true,
           )
         }),
       { uses: [...uses, "workIsAwaited"] },
@@ -115,54 +105,54 @@ export const deadlineProof: Proof = proof({ name: "service/deadline", module: im
     callsHaveTimers: lemma(
       "A service's call is from the previous process, and has a timer at its deadline.",
       (s) =>
-        services.every((service) => {
-          const call = callOf(s, service)
-          const past = s.ghost(service, "past")
-          if (call === undefined) return past.wasCalled || !past.hasCalled
+        everyHop((c, service) => {
+          const call = callOf(s, c, service)
+          if (call === undefined) return hasReceived(s, c, service) || !hasForwarded(s, c, service)
           const deadline = call.until - offset(service)
-          return past.wasCalled && past.hasCalled === call.isPassedOn && isPrevious(call.from, service) &&
-            s.state(service).ends[callTimer("c1")] === deadline && s.state(service).time <= deadline
+          return call.call.caller === c && isPrevious(call.from, c, service) &&
+            hasReceived(s, c, service) && hasForwarded(s, c, service) === call.isPassedOn &&
+            firesAt(s.state(service), callTimer(c), deadline) && s.state(service).time <= deadline
         }),
       { uses, excludesFailures: true },
     ),
     calledOnce: lemma(
-      "A service gets at most one call, and responds only when it has ended it.",
+      "A service gets at most one call of each caller, and responds only when it has ended it.",
       (s) =>
-        services.every((service) => {
-          const past = s.ghost(service, "past")
-          const calls = s.sent("TimedCall", { to: service })
+        everyHop((c, service) => {
+          const calls = callsTo(s, c, service)
           const responses = [...s.sent("Answer", { from: service }), ...s.sent("Failed", { from: service })]
           return calls.every(({ from, id, left, sentAt }) =>
-            !past.wasCalled && left > 0 && isPrevious(from, service) &&
+            !hasReceived(s, c, service) && left > 0 && isPrevious(from, c, service) &&
             calls.every((other) => other.id === id && other.left === left && other.sentAt === sentAt)
           ) &&
-            responses.every(({ to }) => past.wasCalled && callOf(s, service) === undefined && isPrevious(to, service))
+            responses.every(({ caller, to }) =>
+              caller !== c ||
+              (hasReceived(s, c, service) && callOf(s, c, service) === undefined && isPrevious(to, c, service))
+            )
         }),
       { uses, excludesFailures: true },
     ),
     callsWereMade: lemma(
       "A service is called only after the previous process has made its call.",
       (s) =>
-        services.every((service) =>
-          (!s.ghost(service, "past").wasCalled && s.sent("TimedCall", { to: service }).length === 0) ||
-          previous(service, () => s.state("c1").outcome !== "free", (other) => s.ghost(other, "past").hasCalled)
+        everyHop((c, service) =>
+          (!hasReceived(s, c, service) && callsTo(s, c, service).length === 0) ||
+          previous(service, () => s.state(c).outcome !== "free", (other) => hasForwarded(s, c, other))
         ),
       { uses, excludesFailures: true },
     ),
     callsAreAwaited: lemma(
       "A call in flight is awaited beyond the latest deadline that it can get.",
       (s) =>
-        services.every((service) =>
-          s.sent("TimedCall", { to: service }).every(({ left, sentAt }) =>
-            isAwaitedBeyond(s, service, sentAt + maxDelay + left)
-          )
+        everyHop((c, service) =>
+          callsTo(s, c, service).every(({ left, sentAt }) => isAwaitedBeyond(s, c, service, sentAt + maxDelay + left))
         ),
       { uses },
     ),
     workIsAwaited: lemma("A service's call is awaited beyond its deadline.", (s) =>
-      services.every((service) => {
-        const call = callOf(s, service)
-        return call === undefined || isAwaitedBeyond(s, service, call.until - offset(service))
+      everyHop((c, service) => {
+        const call = callOf(s, c, service)
+        return call === undefined || isAwaitedBeyond(s, c, service, call.until - offset(service))
       }), { uses: [...uses, "callsAreAwaited"] }),
   }
 })

@@ -36,7 +36,8 @@
  * later.
  *
  * **Assumes** that a service updates its data and records the step in one local transaction, and that the steps after
- * the last one that can fail eventually succeed (they are *retriable*).
+ * the last one that can fail eventually succeed (they are *retriable*). A service records a step under the key
+ * `saga: step`, so names must not make that ambiguous; they cannot if no step's name contains `": "`.
  *
  * **Costs** 2 messages, 2 delays, and one forced write each by the orchestrator and the service, per step and per
  * compensation.

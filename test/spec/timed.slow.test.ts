@@ -107,9 +107,10 @@ it("the timed processes take every step of a deployed chain of calls with a dead
     const network = unordered({ delay: { min: 0, max: maxDelay } })
     const { definition } = callsWithDeadline({ timeouts, network, horizon: 20 })
     const { system } = instantiate(deadlineProof.define, {
+      c: 1,
       maxDelay,
       excess: 0,
-      timeout: timeouts[0],
+      "timeout shift": { c1: spare },
       "next timeout": { s1: timeouts[1], s2: 1 },
       "clock offset": { s1: 0, s2: 0 },
     })
@@ -127,8 +128,11 @@ it("the timed processes take every step of a deployed chain of calls with a dead
         take(name!, event._tag === "Timer" ? input("timeout", { timer: event.timer }) : event)
       }
       seen.expired += Number(event?._tag === "Timer")
-      for (const [process, { ends: _, isDue: __, time: ___, ...own }] of states) {
+      for (const [process, { time: _, timers, ...own }] of states) {
         expect(own).toEqual(after.state[process])
+        expect(timers).toEqual(
+          after.timers.filter((one) => one.process === process).map(({ at, timer }) => ({ timer, end: at })),
+        )
       }
     }
   })

@@ -10,7 +10,7 @@ import { check } from "../../../model-check/touchstone.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { reaching } from "../../support/reaching.ts"
 import { all, replay } from "../../support/replay.ts"
-import { long } from "../../support/slow.ts"
+import { long, longRows } from "../../support/slow.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
 import { isPreserved, outcomeOfHandler, plainResultOf, resultOf, usersResultOf } from "./solver.ts"
 
@@ -166,7 +166,6 @@ describe("a seeded bug in the source", () => {
     ["replication/redundant-workers", "keys are not looked up", "", "state.keys.includes(key)", "false"],
     ["service/idempotency-key", "requests in progress are not searched", "", ", ...state.working].find", "].find"],
     ["service/transactional-outbox", "the other rows are marked", "", "keyOf(row.id) === key", "keyOf(row.id) !== key"],
-    ["service/saga", "an early undo is not recorded", "", "return { ...log, steps }", "return log"],
     ["service/circuit-breaker", "a second probe is admitted", "", `"half-open" && isProbed`, `"half-open" && false`],
     ["service/retry-budget", "a retry needs no credit", "", " || state.credit < price", ""],
     ["balance/round-robin", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
@@ -177,7 +176,7 @@ describe("a seeded bug in the source", () => {
       "(_, { candidates }) => equallyLikely(candidates.map(({ name }) => name))",
       "({ members }) => equallyLikely(members)",
     ],
-  ].filter(([name]) => all || !/saga|round-robin/.test(name)))(
+  ].filter(([name]) => all || !/round-robin/.test(name)))(
     "is refuted by the solver: %s, if %s",
     async (name, _, part, right, wrong) => {
       const result = await plainResultOf(await seeded(name, `src/${name}${part}.ts`, right, wrong), { maxStates: 1 })
@@ -230,13 +229,47 @@ describe("a seeded bug in the source", () => {
     expect(outcome).toMatchObject({ counterexample: { obligation: { goal: { name: goal } } } })
   })
 
+  // dprint-ignore
+  it.each(longRows([
+    { bug: "an early undo is not recorded", handler: "s receives UndoStep", right: "return { ...log, steps }", wrong: "return log" },
+    { bug: "the deadline skips the current step", handler: "g timer deadline", right: "({ at }) => backwards(at)", wrong: "({ at }) => backwards(at - 1)" },
+    { bug: "it may abort at the pivot", handler: "g input begin", right: "slice(0, at + 1)", wrong: "slice(0, at)" },
+    { bug: "it may abort at a later step that has a compensation", handler: "g receives StepDone", right: "slice(0, at + 1)", wrong: "slice(at, at + 1)" },
+  ]))("fails the proof of sagas, if $bug", async ({ handler, right, wrong }) => {
+    const proof = await seeded("service/saga", "src/service/saga.ts", right, wrong)
+    expect(await outcomeOfHandler(proof, handler)).toMatchObject({ kind: "refuted" })
+  })
+
+  // The search for a counterexample ends at five names.
+  long("fails the proof of sagas, if a rejection of the eighth step compensates nothing", async () => {
+    const wrong = "backwards(state.at < 7 ? state.at - 1 : -1)"
+    const proof = await seeded("service/saga", "src/service/saga.ts", "backwards(state.at - 1)", wrong)
+    expect(await outcomeOfHandler(proof, "g receives StepRefused")).toMatchObject({ kind: "unknown" })
+  }, 1_800_000)
+
+  const [CHAIN, TIMEOUT] = ["service/deadline", "service/deadline/timeout"]
+  // dprint-ignore
   it.each([
-    ["the allowance is a tick too small", "max + 1", "max", "c1 input call"],
-    ["a service subtracts no allowance", "until - now - allowance)", "until - now)", "s input work"],
-  ])("fails the proof of deadlines, if %s", async (_, right, wrong, handler) => {
-    const proof = await seeded("service/deadline", "src/service/deadline.ts", right, wrong)
-    expect(await isPreserved(proof, "callsAreAwaited", handler)).toBe(false)
-    const values = { maxDelay: 0, excess: 0, timeout: 2 }
+    { name: TIMEOUT, bug: "a call keeps the deadline of the one that it replaces", handler: "s receives TimedCall", lemma: "deadlinesAreEarly", right: "until: now + left", wrong: "until: earlier?.until ?? now + left" },
+    ...longRows([
+      { name: TIMEOUT, bug: "a call keeps the timer of the one that it replaces", handler: "s receives TimedCall", lemma: "deadlinesAreEarly", right: "setTimer(callTimer(caller), left)", wrong: "earlier ? [] : setTimer(callTimer(caller), left)" },
+      { name: TIMEOUT, bug: "the allowance is a tick too small", handler: "c input call", lemma: "callsAreEarly", right: "max + 1", wrong: "max" },
+      { name: CHAIN, bug: "the allowance is a tick too small", handler: "c input call", lemma: "callsAreAwaited", right: "max + 1", wrong: "max" },
+      { name: CHAIN, bug: "a service subtracts no allowance", handler: "s input work", lemma: "callsAreAwaited", right: "until - now - allowance)", wrong: "until - now)" },
+      { name: CHAIN, bug: "the eighth caller's call gets no allowance", handler: "s input work", lemma: "callsAreAwaited", right: "until - now - allowance)", wrong: "until - now - (callers.indexOf(caller) < 7 ? allowance : 0))" },
+      { name: CHAIN, bug: "one response ends all calls", handler: "s receives Answer", lemma: "workIsAwaited", right: "next({ underWay }, send(ended.from", wrong: "next({ underWay: {} }, send(ended.from" },
+    ]),
+  ])("fails the proof $name, if $bug", async ({ handler, lemma, name, right, wrong }) => {
+    const proof = await seeded(name, "src/service/deadline.ts", right, wrong)
+    expect(await isPreserved(proof, lemma, handler)).toBe(false)
+  })
+
+  it.each([
+    ["the allowance is a tick too small", "max + 1", "max"],
+    ["a service subtracts no allowance", "until - now - allowance)", "until - now)"],
+  ])("violates notInVain in an instance of its proof, if %s", async (_, right, wrong) => {
+    const proof = await seeded(CHAIN, "src/service/deadline.ts", right, wrong)
+    const values = { c: 1, maxDelay: 0, excess: 0, "timeout shift": { c1: 0 } }
     expect(await exploreInstance(proof, values, { maxStates: 10_000 }, "notInVain")).toMatchObject({
       violated: "notInVain",
     })
