@@ -13,6 +13,7 @@ import type { Trace } from "../../src/model/trace.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
 import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
 import type { Guide } from "../engine/explore/parts.ts"
+import type { SearchOptions } from "../engine/explore/search-options.ts"
 import { Concretization, type Goal } from "../engine/reduce/dead-messages/concretization.ts"
 
 /** The model error that `work` throws, if any. */
@@ -44,18 +45,23 @@ const withDeadMessages = (model: AnyModel, trace: Trace, goal: Goal): Trace => {
   }
 }
 
+/** A search of a model that expands only the states of a trace. */
+export const searchAlong = (model: AnyModel, { steps }: Trace, options: SearchOptions): ExplicitSearch => {
+  const guide: Guide = (layout, words, base) => {
+    const found = layout.plain(words, base)
+    return steps.some(({ state }) => isSameValue(state, found))
+  }
+  return new ExplicitSearch(model, { ...options, symmetry: false }, { guide, kernel: Infinity })
+}
+
 /** The same kind of error in the unreduced model, if the trace of `suspect` leads to one. */
 export const confirmedError = (model: AnyModel, suspect: ModelError): ModelError | undefined => {
   const reduced = "trace" in suspect ? suspect.trace : undefined
   if (reduced === undefined || reduced.steps.length === 0) return undefined
   const isInAction = "asked" in suspect && suspect.asked?.kind === "action"
-  const { steps } = withDeadMessages(model, reduced, isInAction ? hasFailingAction : () => true)
-  const guide: Guide = (layout, words, base) => {
-    const found = layout.plain(words, base)
-    return steps.some(({ state }) => isSameValue(state, found))
-  }
+  const trace = withDeadMessages(model, reduced, isInAction ? hasFailingAction : () => true)
   const error = errorIn(() => {
-    const search = new ExplicitSearch(model, { keepGoing: true, symmetry: false }, { guide, kernel: Infinity })
+    const search = searchAlong(model, trace, { keepGoing: true })
     while (!search.run(Infinity));
   })
   return error?._tag === suspect._tag ? error : undefined

@@ -74,8 +74,7 @@ export const profiledSearch = (
       return bottleneck === undefined ? report : { ...report, bottleneck }
     },
     // The variables of a system are not the user's to declare.
-    unsplit: () =>
-      calls === undefined || model.processes !== undefined ? [] : unsplitVariables(model.variables, calls.layout),
+    unsplit: () => calls === undefined || model.processes !== undefined ? [] : unsplitVariables(model, calls.layout),
     get loading() {
       return search.loading ?? 0
     },

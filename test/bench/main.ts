@@ -31,6 +31,7 @@ const BENCHMARKS = [
   "store",
   "symbolic",
   "symmetry",
+  "tables",
   "threads",
   "trace",
   "transact",

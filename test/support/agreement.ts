@@ -47,7 +47,7 @@ const explored = (slice: number) => (model: AnyModel, options: SearchOptions): R
 }
 
 /** The comparable fields of a report. Depth and trace lengths match the twin's only for breadth-first search. */
-const summary = (report: Report, lengths: boolean) => ({
+export const summary = (report: Report, lengths: boolean) => ({
   verdict: report.verdict,
   distinct: report.distinct,
   generated: report.generated,
@@ -62,7 +62,7 @@ const summary = (report: Report, lengths: boolean) => ({
   ),
 })
 
-const twinSummary = ({ depth, properties, ...counts }: TwinReport, lengths: boolean) => ({
+export const twinSummary = ({ depth, properties, ...counts }: TwinReport, lengths: boolean) => ({
   ...counts,
   ...(lengths && { depth }),
   properties: Object.fromEntries(
@@ -74,7 +74,7 @@ const twinSummary = ({ depth, properties, ...counts }: TwinReport, lengths: bool
 })
 
 /** Asserts that every reported trace replays, and decides its property. */
-const expectReplays = (model: AnyModel, results: ReadonlyArray<PropertyResult>): void => {
+export const expectReplays = (model: AnyModel, results: ReadonlyArray<PropertyResult>): void => {
   for (const { name, parameters, trace } of results) {
     if (trace !== undefined) expect(naiveReplay(model, trace, name, parameters)).toBeUndefined()
   }
@@ -84,7 +84,7 @@ const expectReplays = (model: AnyModel, results: ReadonlyArray<PropertyResult>):
  * Asserts that a possibly partial report is sound: its verdicts match the twin's, and `holds` implies a complete
  * search.
  */
-const expectSound = (report: Report, twin: TwinReport): void => {
+export const expectSound = (report: Report, twin: TwinReport): void => {
   const reported = Object.fromEntries(report.properties.map(({ name, verdict }) => [name, { verdict }]))
   const known = Object.fromEntries(
     Object.entries(twin.properties).map(([name, { verdict }]) => [
@@ -102,7 +102,7 @@ const expectSound = (report: Report, twin: TwinReport): void => {
 const MODES: ReadonlyArray<SearchOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
 /** The tag and variable of the model error that `run` throws, if any. */
-const errorOf = (run: () => unknown): string | undefined => {
+export const errorOf = (run: () => unknown): string | undefined => {
   try {
     run()
     return undefined

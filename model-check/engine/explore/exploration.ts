@@ -17,6 +17,7 @@ import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import type { Memory } from "../memory.ts"
 import type { ActionCoverage, Progress, Unaudited } from "../report.ts"
+import type { Page } from "../state/frontier.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -149,6 +150,11 @@ export class Exploration {
   /** Whether no state is left to expand, or the search has stopped. */
   get isExplored(): boolean {
     return this.#isExplored
+  }
+
+  /** The page that {@link next} has just expanded. Absent while a page is half done. */
+  get expandedPage(): Page | undefined {
+    return this.#record < 0 ? this.#components.frontier.current : undefined
   }
 
   /**

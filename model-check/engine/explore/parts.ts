@@ -85,6 +85,8 @@ export interface Parts {
    */
   readonly memory?: Memory
   readonly stores?: Stores
+  /** The slots of a state, if they are not those of the model's variables. */
+  readonly slots?: ReadonlyArray<Slot>
   /**
    * The number of successors that are looked up together. A distributed search sets it, because its look-ups cross the
    * network.

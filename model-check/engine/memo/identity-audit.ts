@@ -27,7 +27,7 @@
  * @module
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
-import { markImmutableCopy } from "../../../src/model/values/immutable-cache.ts"
+import { isImmutable, markImmutableCopy } from "../../../src/model/values/immutable-cache.ts"
 import { knownInstances } from "../../../src/model/values/instance.ts"
 import { isObject } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
@@ -67,9 +67,10 @@ type Variation = (value: unknown, at: Location) => unknown
 
 /**
  * Runs one trial: applies `vary` to a call's inputs, repeats the call, and records a suspicion if the result changes.
- * `originals` replaces arguments by the model's own objects, from which they were copied.
+ * `originals` replaces arguments by the model's own objects, from which they were copied. A variation with a `name`
+ * depends only on the inputs, so the calls in one state can share its results.
  */
-type Attempt = (cause: Suspicion["cause"], vary: Variation, originals?: ModelCall["parameters"]) => void
+type Attempt = (cause: Suspicion["cause"], vary: Variation, name?: string, originals?: ModelCall["parameters"]) => void
 
 interface Input {
   readonly value: unknown
@@ -85,6 +86,9 @@ interface Occurrence {
 
 /** The cache `#occurrences` is cleared once it lists more than this many objects. */
 const MAX_OCCURRENCES = 2 ** 15
+
+/** The cache `#varied` is cleared once it has this many entries. */
+const MAX_VARIED = 64
 
 const NONE: ModelCall["parameters"] = {}
 
@@ -168,6 +172,8 @@ export class IdentityAudit {
   readonly #arguments = new WeakSet<object>()
   #occurrences = new Map<object, ReadonlyArray<Occurrence>>()
   #cached = 0
+  /** The latest inputs and their substitutes, by the name of a variation and the keys of the inputs. */
+  readonly #varied = new Map<string, readonly [ReadonlyArray<Input>, ReadonlyMap<unknown, unknown>]>()
   #hypothetical = 0
   #allowance = ALLOWANCE
   /**
@@ -246,8 +252,8 @@ export class IdentityAudit {
     const addInputs = () => call.inputs((key, value, at) => void (inputs.has(key) || inputs.set(key, { value, at })))
     addInputs()
 
-    const attempt: Attempt = (cause, vary, originals = NONE) => {
-      const substitutes = substitutesOf(inputs, vary)
+    const attempt: Attempt = (cause, vary, variation, originals = NONE) => {
+      const substitutes = this.#substitutesOf(inputs, vary, variation)
       for (const name in originals) substitutes.set(name, originals[name])
       if (substitutes.size === 0) return
       const result = runTrial(this.#orders, new Set(), () => call.repeat(substitutes))
@@ -270,6 +276,22 @@ export class IdentityAudit {
     if (!hasAllSigns) skipped.identity++
   }
 
+  /** Copying a large table takes much longer than a call that reads it. */
+  #substitutesOf<K>(inputs: ReadonlyMap<K, Input>, vary: Variation, name: string | undefined): Map<K, unknown> {
+    const all = [...inputs.values()]
+    const isFrozen = all.every(({ value }) => !isObject(value) || isImmutable(value))
+    if (name === undefined || !isFrozen) return substitutesOf(inputs, vary)
+    const key = JSON.stringify([name, ...inputs.keys()])
+    const [earlier, known] = this.#varied.get(key) ?? []
+    if (earlier?.every(({ at, value }, index) => Object.is(value, all[index].value) && at === all[index].at)) {
+      return new Map(known as ReadonlyMap<K, unknown>)
+    }
+    const substitutes = substitutesOf(inputs, vary)
+    if (this.#varied.size >= MAX_VARIED) this.#varied.clear()
+    this.#varied.set(key, [all, new Map(substitutes)])
+    return substitutes
+  }
+
   /** Suspects a function that has read an opaque instance, because the trials say nothing about its inner objects. */
   #suspectOpaque({ kind, name }: ModelCall, inputs: Iterable<Input>): void {
     for (const { at, value } of inputs) {
@@ -286,9 +308,9 @@ export class IdentityAudit {
   #tryObjects(inputs: ReadonlyMap<unknown, Input>, given: ModelCall["parameters"], attempt: Attempt): boolean {
     const { auditsAll, constants } = this.#orders
     const { hasConstant, hasEqual, hasRepeated, patterns } = this.#survey(inputs, given)
-    if (hasEqual) attempt("identity", sharing())
-    if (hasRepeated) attempt("identity", unsharing())
-    if (hasConstant || given !== NONE) attempt("identity", this.#restoring, given)
+    if (hasEqual) attempt("identity", sharing(), "sharing")
+    if (hasRepeated) attempt("identity", unsharing(), "unsharing")
+    if (hasConstant || given !== NONE) attempt("identity", this.#restoring, `restoring ${constants.changes}`, given)
     this.#allowance += ALLOWANCE_PER_CALL
     // The trials above tried the extreme aliasing patterns. If there are at most two patterns, none is left to try.
     if (patterns <= 2) return true

@@ -26,6 +26,14 @@ const forbid = (value: object, methods: ReadonlyArray<string>): void => {
   for (const method of methods) Object.defineProperty(value, method, { value: rejectMutation })
 }
 
+const MAP_MUTATORS = ["set", "delete", "clear", "getOrInsert", "getOrInsertComputed"]
+
+/** Freezes a new Map in place, and makes its mutating methods throw. */
+export const frozenMap = (entries: Map<unknown, unknown>): ReadonlyMap<unknown, unknown> => {
+  forbid(entries, MAP_MUTATORS)
+  return Object.freeze(entries)
+}
+
 const DATE_SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))
 
 /** Maps each snapshot that holds a class instance to a function that detects mutation. Instances are not frozen. */
@@ -70,7 +78,7 @@ const copy = (value: object, part: (value: unknown) => unknown): object => {
   if (value instanceof Map) {
     const entries = new Map()
     for (const [key, item] of value) entries.set(part(key), part(item))
-    forbid(entries, ["set", "delete", "clear", "getOrInsert", "getOrInsertComputed"])
+    forbid(entries, MAP_MUTATORS)
     return entries
   }
   if (value instanceof Date) {

@@ -17,6 +17,7 @@ import { type OpenFolder, release } from "../checkpoint/checkpoint-folder.ts"
 import { finishSuspension, isSuspension } from "../checkpoint/suspension.ts"
 import type { Sample } from "../explore/depth-samples.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
+import type { Exploration } from "../explore/exploration.ts"
 import { Fallback } from "../explore/fallback.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import { inMemory } from "../explore/parts.ts"
@@ -109,18 +110,19 @@ export class ParallelSearch implements Search {
     this.#main = new SearchThread(model, own, this.#shared, 0, parallel.folder)
   }
 
-  run(milliseconds: number): boolean {
+  /** @param states - once this many states are found, finish the current frontier page and return. */
+  run(milliseconds: number, states = Infinity): boolean {
     const startedAt = performance.now()
     try {
       if (this.#first !== undefined) return this.#first.run(milliseconds)
-      this.#isOver ||= this.#run(milliseconds)
+      this.#isOver ||= this.#run(milliseconds, states)
       return this.#isOver && this.#first === undefined
     } finally {
       this.#seconds += (performance.now() - startedAt) / 1000
     }
   }
 
-  #run(milliseconds: number): boolean {
+  #run(milliseconds: number, states = Infinity): boolean {
     const { barrier, search } = this.#main
     const { threads } = this.#parallel
     if (this.#recruited === 0 && this.#isForecast) this.#sampleLevel()
@@ -128,7 +130,7 @@ export class ParallelSearch implements Search {
     this.#shared.room[0] = Memory.pool?.room() ?? Infinity
     const startsTogether = this.#shared.sizes.alone === 0 && search.progress().distinct === 0
     if (startsTogether && barrier.waiting < threads.count) return this.#wait()
-    if (!this.#runMain(milliseconds)) return false
+    if (!this.#runMain(milliseconds, states)) return false
     if (search.stopped !== undefined) barrier.end(search.stopped === "memory" ? "memory" : "stopped")
     if (!this.#collectResults()) return this.#wait()
     this.#main.close()
@@ -142,10 +144,10 @@ export class ParallelSearch implements Search {
   }
 
   /** Runs the main thread's search for one time slice, and returns whether it is over. An error ends all threads. */
-  #runMain(milliseconds: number): boolean {
+  #runMain(milliseconds: number, states: number): boolean {
     const { barrier, search } = this.#main
     try {
-      if (search.run(milliseconds)) return true
+      if (search.run(milliseconds, states)) return true
       if (this.#workers.some((thread) => this.#parallel.threads.isLost(thread))) barrier.end("memory")
       return false
     } catch (error) {
@@ -378,6 +380,16 @@ export class ParallelSearch implements Search {
     if (ending === "suspended") return suspension
     if (ending === "disk") return "error"
     return stopped ?? this.#others.find((partial) => partial.stopped !== undefined)?.stopped
+  }
+
+  /** The exploration of this thread. */
+  get exploration(): Exploration {
+    return this.#main.search.exploration
+  }
+
+  /** How many states this thread had found when it last finished a frontier page. */
+  get reached(): number {
+    return this.#main.search.reached
   }
 
   /** The seconds that it took to load the checkpoint. */

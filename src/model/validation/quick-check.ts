@@ -128,7 +128,7 @@ const unionCheck = (ast: SchemaAST.Union): QuickCheck => {
 }
 
 /** Whether a node has neither checks nor an encoding. */
-const isBare = (ast: SchemaAST.AST): boolean =>
+export const isBare = (ast: SchemaAST.AST): boolean =>
   ast.checks === undefined && ast.encoding === undefined &&
   (!("encodingChecks" in ast) || ast.encodingChecks === undefined)
 

@@ -23,6 +23,7 @@ import {
   variables,
 } from "../../../../src/index.ts"
 import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
+import { withSplit } from "../../../support/forced-split.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
 
 const Job = Schema.Struct({ id: Schema.Int })
@@ -199,6 +200,10 @@ describe.each<[string, string, Parts]>([
   it("is an error, where a check without the audit holds", () => {
     expect(resultOf(orderIndependent(modelOf(parts)))).toMatchObject({ success: { verdict: "holds" } })
     expect(outcomeOf(modelOf(parts))).toContain(message)
+  })
+
+  it("is the same error if the tables are split", () => {
+    expect(withSplit(() => outcomeOf(modelOf(parts)))).toContain(message)
   })
 })
 
