@@ -29,8 +29,8 @@ const FAULT_LABELS: { readonly [kind in RoleFault["kind"]]: string } = {
 
 const MARKS: { readonly [search in CellRecord[0]]: { readonly mark: string; readonly meaning: string } } = {
   exhaustive: { mark: "●", meaning: "searched exhaustively" },
-  mixed: { mark: "◐", meaning: "safety searched, progress sampled" },
-  fuzzed: { mark: "○", meaning: "only sampled by random walks, which can miss a violation" },
+  mixed: { mark: "◐", meaning: "searched exhaustively for safety and sampled for progress" },
+  fuzzed: { mark: "○", meaning: "only sampled by random walks" },
 }
 
 const LEGEND = `${Object.values(MARKS).map(({ mark, meaning }) => `${mark} ${meaning}`).join("; ")}.
@@ -101,11 +101,14 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
       .filter(([search]) => all.some((one) => one.label === label && one.search === search)).map(([, { mark }]) => mark)
     return `<li>${wordMarkup(label.word)} ${marks.join(" ")}: ${label.meaning}</li>`
   }
-  const searched = all.filter(({ search }) => search === "exhaustive").length
+  const searches = Object.entries(MARKS).flatMap(([name, { meaning }]) => {
+    const { length } = all.filter(({ search }) => search === name)
+    return length === 0 ? [] : `${length} ${meaning}`
+  })
   const listed = (names: ReadonlyArray<string>): string => names.map(code).join(", ") || "none"
   return folded(
     inline(title),
-    `${counted(all.length, "cell")}, ${searched || "none"} of them searched exhaustively. ${
+    `${counted(all.length, "cell")}: ${searches.join("; ")}. ${
       Array.from(new Set(occurring.map(({ word }) => word)), total).join(", ")
     }.`,
     [
@@ -113,7 +116,7 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
       `<ul class="outcomes">${occurring.map(explained).join("")}</ul>`,
       `<p class="quiet">${LEGEND}</p>`,
       table,
-      searched === all.length
+      all.every(({ search }) => search === "exhaustive")
         ? ""
         : `<p class="quiet">A sampled cell had at least ${walks.single} walks with one fault, or ${walks.pair} with two. ` +
           "So few walks show that work can complete after the faults, but would miss most bugs. Only the long run " +

@@ -295,29 +295,22 @@ it("Back returns to the reader's scenario, step, charts and place", { timeout: 1
   })
 })
 
-it(
-  "a guide's outline is in view at any width, and the keyboard reaches the menu first",
-  { timeout: 120_000 },
-  async () => {
-    await inBrowser(async ({ open, press, resize, value }) => {
-      const focused = `document.activeElement.closest("nav")?.ariaLabel`
-      await resize(390, 700)
+it("a guide's outline stays in view, and the keyboard reaches the menu first", { timeout: 120_000 }, async () => {
+  await inBrowser(async ({ open, press, resize, value }) => {
+    const focused = `document.activeElement.closest("nav")?.ariaLabel`
+    await resize(390, 700)
+    await open(address("guides/conformance.html"))
+    await value(`document.querySelector("#menu").focus()`)
+    for (const key of ["Enter", "Tab"]) await press(key)
+    expect.soft(await value(focused)).toBe("Documentation")
+    await press("Escape")
+    expect.soft(await value(`[document.activeElement.id, document.querySelector("main").checkVisibility()]`))
+      .toEqual(["menu", true])
+
+    for (const width of [390, 1_280, 1_440]) {
+      await resize(width, 700)
       await open(address("guides/conformance.html"))
-      await value(`document.querySelector("#menu").focus()`)
-      for (const key of ["Enter", "Tab"]) await press(key)
-      expect.soft(await value(focused)).toBe("Documentation")
-      await press("Escape")
-      expect.soft(await value(`[document.activeElement.id, document.querySelector("main").checkVisibility()]`))
-        .toEqual(["menu", true])
-
-      for (const width of [390, 1_280, 1_440]) {
-        await resize(width, 700)
-        await open(address("guides/conformance.html"))
-        await value(`document.querySelector("#search").focus()`)
-        await press("Tab")
-        if (width > 390) expect.soft(await value(focused), `at ${width} pixels`).toBe("Documentation")
-
-        const seen = await value(`{
+      const seen = await value(`{
         const isOnTop = (element) => {
           const { height, left, top } = element.getBoundingClientRect()
           return element.contains(document.elementFromPoint(left + 5, top + height / 2))
@@ -331,8 +324,14 @@ it(
         link.click();
         ({ offersLink, showsHeading: isOnTop(document.querySelector(":target")) })
       }`)
-        expect.soft(seen, `at ${width} pixels`).toEqual({ offersLink: true, showsHeading: true })
-      }
-    })
-  },
-)
+      expect.soft(seen, `at ${width} pixels`).toEqual({ offersLink: true, showsHeading: true })
+    }
+
+    // On a large screen the header stays in view, so typing in it must not scroll the page.
+    const position = await value("scrollY")
+    for (const key of "/ab") await press(key)
+    expect.soft(await value("scrollY")).toBe(position)
+    for (const key of ["Escape", "Tab"]) await press(key)
+    expect(await value(focused)).toBe("Documentation")
+  })
+})
