@@ -1,7 +1,7 @@
 import { globSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, sep } from "node:path"
-import { configDefaults, defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
 import { dependsOnTier } from "./test/support/tier-dependence.ts"
 
@@ -45,9 +45,6 @@ const PACKAGE = ["test/package/packed-package.test.ts", "test/package/bundle.tes
 
 /** Real servers, which `npm run test:conformance` fetches first. */
 const CONFORMANCE = "test/conformance/**/*.test.ts"
-
-/** In a worker that had run many other files, its report has lacked the source line of a request. */
-const OWN_WORKER = "test/conformance/packages/seam/requests.test.ts"
 
 const isLongRun = process.env["TOUCHSTONE_ALL"] === "true"
 
@@ -132,8 +129,7 @@ export default defineConfig({
       project("browser", all.filter(needsBrowser)),
       // Vitest resolves one of their tools to its TypeScript sources, which Node does not run.
       project("package", PACKAGE, { experimental: { viteModuleRunner: true } }),
-      project("conformance", [CONFORMANCE], { exclude: [...configDefaults.exclude, OWN_WORKER] }),
-      project("conformance-isolated", [OWN_WORKER], { isolate: true }),
+      project("conformance", [CONFORMANCE]),
     ],
     setupFiles: ["test/support/setup.ts"],
     // Some tests of the complete run take many minutes on an idle core.

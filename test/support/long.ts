@@ -72,7 +72,7 @@ process.env["NODE_ENV"] ??= "test"
 // The quick tier's random tests run in the slow tier too, and the command checks the suites.
 const vitest = await createVitest({
   watch: false,
-  project: ["slow*", "browser", "package", "conformance*"],
+  project: ["slow*", "browser", "package", "conformance"],
   reporters: ["default", recorder],
   // The file of a worker that dies gets no result, and so runs again too.
   onUnhandledError: (error) => {

@@ -1,14 +1,26 @@
 import { once } from "node:events"
 import { setTimeout as sleep } from "node:timers/promises"
 import { createClient } from "redis5"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import type { Scenario } from "../../../../model-check/simulation/index.ts"
 import { increment, useServers } from "./servers.ts"
 
 const { count, explore, newPool, newRedis, real } = useServers()
 const ISOLATED = { isolated: true }
 
-it.each([false, true])("shows each request with the user's line (daemon: %s)", async (daemon) => {
+/** Formats stacks as V8 does in a process that has run long enough to inline a client's constructor into its caller. */
+const asIfOptimised = (): void => {
+  const format = Error.prepareStackTrace
+  Error.prepareStackTrace = (error, frames) => format(error, frames).replaceAll("at new ", "at ")
+  onTestFinished(() => void (Error.prepareStackTrace = format))
+}
+
+it.each([
+  { daemon: false, isOptimised: false },
+  { daemon: true, isOptimised: false },
+  { daemon: false, isOptimised: true },
+])("shows each request with the user's line: %o", async ({ daemon, isOptimised }) => {
+  if (isOptimised) asIfOptimised()
   const { report } = await explore((world) => {
     world.process("a", async () => {
       await newPool().query("select $1::int as n, true as ok", [7])
