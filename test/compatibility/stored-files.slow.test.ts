@@ -108,6 +108,18 @@ it("a history of 0.3.0 has the same verdict", async () => {
   })
 })
 
+it.each([
+  // Two bookings of one free morning. The scans exclude 12:00, and one has no lower bound.
+  ["ranges.jsonl", "transactions", "snapshot-isolation", "consistent"],
+  ["ranges.jsonl", "transactions", "serializable", "inconsistent"],
+  // Without the mark on the second read, the stale first one would leave the verdict open.
+  ["final-reads.jsonl", "grow-only-set", "convergent", "consistent"],
+])("a history of 0.21.0 has the same verdict: %s as %s, %s", async (file, object, consistency, verdict) => {
+  const path = join(import.meta.dirname, "0.21.0", file)
+  const { stdout } = await run("judge", path, "--as", object, "--consistency", consistency, "--json")
+  expect(JSON.parse(stdout)).toMatchObject({ verdict })
+})
+
 describe("a counterexample of 0.3.0 replays to its violation", () => {
   const configuration = Object.values(twoPhaseCommit).filter(isSuite).flatMap((suite) => suite.configurations)
     .find(({ name }) => name === "sabotage-unlogged-commit")!
