@@ -101,6 +101,10 @@ test("simulates", async () => {
 })
 `
 
+/** The first release of a peer that the package accepts, as an argument of `npm install`. */
+const oldest = (peer: string): string =>
+  `${peer}@${/[\d.]+/.exec(JSON.parse(readFileSync(join(root, "package.json"), "utf8")).peerDependencies[peer])![0]}`
+
 let tarball: string
 let files: ReadonlyArray<string>
 let folder: string
@@ -348,8 +352,8 @@ describe("installed into an empty folder", () => {
       .toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
   })
 
-  it("installs beside Vitest 4, and simulates code under it", async () => {
-    const project = await install((await pack()).tarball, "effect@4.2.0", "vitest@4.1.12")
+  it("installs beside the oldest Vitest that it accepts, and simulates code under it", async () => {
+    const project = await install((await pack()).tarball, oldest("effect"), oldest("vitest"))
     writeFileSync(
       join(project, "vitest.test.ts"),
       `${simulated("vitest")}import "touchstone/vitest"
@@ -363,7 +367,7 @@ test("is retried after a timeout", { retry: 1 }, () => attempts++ === 0 ? new Pr
   })
 
   it("runs a check, a simulation and the README's kit under tsx", async () => {
-    const project = await install(tarball, "effect@4.2.0", "fast-check@5.0.1", "tsx@4.23.18")
+    const project = await install(tarball, oldest("effect"), oldest("fast-check"), "tsx@4.23.18")
     const tsx = (name: string, code: string) => {
       writeFileSync(join(project, name), code)
       return execute(join(project, "node_modules/.bin/tsx"), [name], project)
@@ -390,7 +394,7 @@ test("is retried after a timeout", { retry: 1 }, () => attempts++ === 0 ? new Pr
   })
 
   it("generates and shrinks behaviours, commands, schedules and workloads with fast-check 5", async () => {
-    const project = await install((await pack()).tarball, "effect@4.2.0", "fast-check@5.0.1")
+    const project = await install((await pack()).tarball, oldest("effect"), oldest("fast-check"))
     const examples = Array.from(
       readFileSync(join(root, "docs/state-explosion.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
       ([, code]) => code.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
@@ -433,7 +437,7 @@ test("is retried after a timeout", { retry: 1 }, () => attempts++ === 0 ? new Pr
   })
 
   it("runs the examples of every kit and arbitrary with fast-check 5", async () => {
-    const project = await install((await pack()).tarball, "effect@4.2.0", "fast-check@5.0.1", "vitest@5.1.2")
+    const project = await install((await pack()).tarball, oldest("effect"), oldest("fast-check"), "vitest@5.1.2")
     const examples = documented.filter(({ code }) => /from "(touchstone\/conformance|fast-check)"/.test(code))
     expect(examples.map(({ name }) => name).join()).toMatch(/assertOutbox.*assertSaga.*stepsOf/)
     const tests = examples.map((example, index) => {
