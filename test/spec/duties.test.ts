@@ -14,7 +14,7 @@ import { pessimisticLockSuite } from "../../model-check/suites/lock/pessimistic-
 import { type Change, withBug } from "../../model-check/suites/sabotage.ts"
 import { sendsOnly } from "../../spec/duties.ts"
 import { asLemma } from "../../spec/lemma.ts"
-import { dutyInvariants, withDuties } from "../../spec/monitor.ts"
+import { dutyInvariants, monitoredModel, withDuties } from "../../spec/monitor.ts"
 import { fulfils } from "../../spec/postconditions.ts"
 import { ruleDuties, type Rules, ruleViolations } from "../../spec/step-rules.ts"
 import { waits } from "../../spec/timer-discipline.ts"
@@ -107,6 +107,40 @@ it("marks a violated lemma of any kind in the report, in JSON and in the summary
   expect(outcomeText(outcome, plain)).toMatch(/staysSilent \(lemma, step, 1 step\)[^]*A lemma only states/)
   expect(checkResult(outcome).properties).toMatchObject([{ name: "staysSilent", isLemma: true }])
   expect(finishedLine(renderOutcome(outcome, asJson))).toContain("(lemma) ✗")
+describe("a duty that varies a field", () => {
+  const Offer = Schema.TaggedUnion({ Offer: { round: Schema.Int, read: Schema.Struct({ version: Schema.Int }) } })
+  type Offer = typeof Offer.Type
+  const { next, process, send } = machine({ durable: { isAccepted: Schema.Boolean }, messages: Offer })
+  const only: Offer = { _tag: "Offer", round: 0, read: { version: 1 } }
+
+  /** The server must accept only the one offer that the client sends. */
+  const checked = (accepts: (offer: Offer) => boolean, fields: ReadonlyArray<"round" | "read">): Outcome => {
+    const initial = { isAccepted: false }
+    const client = process({ initial, start: (state) => next(state, send("server", only)), receive: {} })
+    const server = process({ initial, receive: { Offer: (_, offer) => next({ isAccepted: accepts(offer) }) } })
+    const processes = [named("client", client), named("server", server)]
+    const made = system({ name: "offer", processes, network: unordered() })
+    const serverDuties = fulfils<typeof initial, Offer>(made, ["server"], {
+      receive: { Offer: ({ after }, offer) => after.isAccepted === isSameValue(offer, only) },
+      varies: { Offer: fields },
+    })
+    return outcomeOf(monitoredModel(made, { serverDuties }))
+  }
+
+  it.each<[string, (offer: Offer) => boolean]>([
+    ["round = 1", ({ read }) => read.version === 1],
+    ["read.version = 0", ({ read, round }) => round === 0 && read.version <= 1],
+    ["read.version = 2", ({ read, round }) => round === 0 && read.version >= 1],
+  ])("reports a handler that is wrong only for %s, which no run sends", (change, accepts) => {
+    expect(checked(accepts, []).report.verdict).toBe("holds")
+    expect(outcomeText(checked(accepts, ["round", "read"]), plain))
+      .toContain(`server would violate this duty if the message Offer had ${change}`)
+  })
+
+  it("offers no negative number, and adds no state", () => {
+    const { report } = checked(({ read, round }) => round <= 0 && read.version === 1, ["round", "read"])
+    expect(report).toMatchObject({ verdict: "holds", distinct: 2 })
+  })
 })
 
 describe("a step rule", () => {

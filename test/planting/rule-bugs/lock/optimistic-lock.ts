@@ -6,7 +6,7 @@
 import type { RuleBug } from "../../rule-bug.ts"
 import { edit } from "../../source-edits.ts"
 
-/** One bug for each property. */
+/** At least one bug for each property. */
 export const bugs: ReadonlyArray<RuleBug> = [
   {
     name: "a rejected write changes the version",
@@ -25,5 +25,17 @@ export const bugs: ReadonlyArray<RuleBug> = [
     violates: "clientDuties",
     foundBy: "message-repeated-3",
     edits: [edit("lock/optimistic-lock", `refusals < maxAttempts`, `refusals <= maxAttempts`)],
+  },
+  {
+    name: "the store rejects only a version that is older than its own",
+    violates: "storeDuties",
+    foundBy: "message-repeated-3",
+    edits: [
+      edit(
+        "lock/optimistic-lock",
+        "read[compares] === record[compares]",
+        "read[compares] === record[compares] || read.version > record.version",
+      ),
+    ],
   },
 ]

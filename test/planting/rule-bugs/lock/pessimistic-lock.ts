@@ -6,7 +6,7 @@
 import type { RuleBug } from "../../rule-bug.ts"
 import { edit } from "../../source-edits.ts"
 
-/** One bug for each property. */
+/** At least one bug for each property. */
 export const bugs: ReadonlyArray<RuleBug> = [
   {
     name: "a rejected request restarts the owner's lease",
@@ -27,5 +27,17 @@ export const bugs: ReadonlyArray<RuleBug> = [
         `state.phase === "holding" ?`,
       ),
     ],
+  },
+  {
+    name: "a client takes the extension of another request for its own",
+    violates: "clientDuties",
+    foundBy: "extended-twice-2",
+    edits: [edit("lock/pessimistic-lock", "request !== state.requests || extension <=", "extension <=")],
+  },
+  {
+    name: "the server grants a lock that another client owns",
+    violates: "exclusive",
+    foundBy: "extended-2",
+    edits: [edit("lock/pessimistic-lock", "if (state.owner === null) {", "if (state.owner !== from) {")],
   },
 ]

@@ -59,4 +59,10 @@ export const bugs: ReadonlyArray<RuleBug> = [
     foundBy: "two-transfers",
     edits: [CHUNKS_OF_TWO_TRANSFERS],
   },
+  {
+    name: "a client takes the response to a later request for its own",
+    violates: "clientDuties",
+    foundBy: "moved-twice",
+    edits: [edit("replication/client-session", "asked.sequence !== sequence", "asked.sequence > sequence")],
+  },
 ]
