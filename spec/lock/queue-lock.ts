@@ -7,11 +7,16 @@
  *
  * @module
  */
-import { implies, type Network, type Properties } from "../../src/index.ts"
+import { Schema } from "effect"
+import { type GhostStep, implies, type Network, type Properties } from "../../src/index.ts"
 import type { queueLock } from "../../src/lock/index.ts"
+import { withGhost } from "../with-ghost.ts"
 import { lockClientsOf } from "./mutual-exclusion.ts"
 
 type QueueLock = ReturnType<typeof queueLock<Network<"connections">>>
+type DepartingQueue = ReturnType<
+  typeof withDepartures<QueueLock["definition"]["processes"], Network<"connections">, undefined, {}>
+>
 
 /**
  * The properties of the queue.
@@ -57,5 +62,54 @@ export const queueOrder = (system: QueueLock): Properties => {
       return !hasNoticed || after.status[c] !== "up" || after.phase[c] !== "holding"
     }),
     mayWatch: reachable((s) => s.state.ensemble.watches.length > 0),
+  }
+}
+
+/** Whether a client has left the queue, or has crashed and restarted, since its latest request. */
+const hasLeftAfter = (hasLeft: boolean, { event }: GhostStep<unknown>): boolean =>
+  event._tag === "Input" ? event.input === "leave" : hasLeft || event._tag === "Restart"
+
+/**
+ * Adds the ghost variable that {@link queueDepartures} needs: whether each client has given up its latest request.
+ *
+ * @category Queue lock
+ */
+export const withDepartures = withGhost("hasLeft", lockClientsOf, {
+  schema: Schema.Boolean,
+  initial: false,
+  next: hasLeftAfter,
+})
+
+/**
+ * The properties of a queue whose waiting clients give up or crash. Nothing obliges a client to give up, so
+ * `nobodyStarves` is also violated by one that could only escape that way.
+ *
+ * | property | meaning |
+ * |---|---|
+ * | `leaverNeverHolds` | a client that has left the queue does not hold the lock, until it requests it again |
+ * | `watchesPredecessor` | each watch is on the node just before the watcher's own |
+ * | `nobodyStarves` | a waiting client eventually holds the lock, unless it leaves or fails first |
+ *
+ * @category Queue lock
+ */
+export const queueDepartures = (system: DepartingQueue): Properties => {
+  const { always, leadsTo } = system
+  const Client = lockClientsOf(system) as ReadonlyArray<`c${number}`>
+  return {
+    leaverNeverHolds: always(
+      { c: Client },
+      implies((s, { c }) => s.hasLeft[c], (s, { c }) => s.phase[c] !== "holding"),
+    ),
+    watchesPredecessor: always((s) => {
+      const { nodes, watches } = s.state.ensemble
+      return watches.every(({ number, watcher }) =>
+        nodes.some((node, index) => node.number === number && nodes[index + 1]?.session === watcher)
+      )
+    }),
+    nobodyStarves: leadsTo(
+      { c: Client },
+      (s, { c }) => s.phase[c] === "waiting",
+      (s, { c }) => s.phase[c] === "holding" || s.hasLeft[c] || s.status[c] !== "up",
+    ),
   }
 }

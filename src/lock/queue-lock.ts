@@ -8,7 +8,8 @@
  *
  * **Guarantees.** At most one client holds the lock, in sequence order. When a client fails, its session expires and
  * the next client gets the lock; one that restarts before the expiry closes its old session itself. Deleting a node
- * notifies at most one client, so there is no *herd effect*.
+ * notifies at most one client, so there is no *herd effect*. With `leaves`, a waiting client may give up, as on a
+ * timeout. It then never gets the lock for that request, and its successor watches the node before the one that has gone.
  *
  * **Assumes** that a session expires only if its client is down. A real ensemble cannot know that: it relies on
  * heartbeats, and also expires a client that is paused or partitioned for long enough. That client holds the lock until
@@ -47,10 +48,13 @@
  * **Differences from the recipe.** The number of requests per client is bounded, to keep the state space finite. A
  * client whose session has expired makes no further request; a real one would open a new session. Sessions are named
  * after their clients, so that of a restarted client stays alive until it is closed; in ZooKeeper it would also expire.
+ * A client that leaves removes its watch and its node in one request, where ZooKeeper needs two. If it does not know its
+ * number yet, it closes its session instead of searching for its node.
  *
  * @module
  */
 import { Schema } from "effect"
+import { validateFlags } from "../model/validation/flags.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
@@ -116,7 +120,11 @@ export const QueueLockMessage = Schema.TaggedUnion({
   /** A watched node was deleted. */
   NodeDeleted: {},
   /** Deletes a node. */
-  Delete: { number: Schema.Int },
+  Delete: {
+    number: Schema.Int,
+    /** Also removes the sender's watch. */
+    unwatch: Schema.optionalKey(Schema.Literal(true)),
+  },
   /** A restarted client ends its old session, and continues with an empty one. */
   CloseSession: {},
   /** The node, or every node of the closed session, no longer exists. */
@@ -177,12 +185,14 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
   const isExpired = (state: State, client: string) => state.expired.includes(client)
   const expired = (state: State, client: string) => next(state, send(client, { _tag: "Expired" }))
 
+  const withoutWatch = (state: State, client: string): State => ({
+    ...state,
+    watches: state.watches.filter(({ watcher }) => watcher !== client),
+  })
+
   /** Drops the watch of a client's session, and deletes its nodes. */
   const endingSession = (state: State, client: string) =>
-    deleting(
-      { ...state, watches: state.watches.filter(({ watcher }) => watcher !== client) },
-      ({ session }) => session === client,
-    )
+    deleting(withoutWatch(state, client), ({ session }) => session === client)
 
   const expire = (client: string) => (state: State) => {
     const { notifications, state: after } = endingSession(state, client)
@@ -227,10 +237,14 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
         const others = state.watches.filter(({ watcher }) => watcher !== from)
         return next({ ...state, watches: [...others, { watcher: from, number }] }, send(from, { _tag: "Present" }))
       },
-      /** Delete the node, send `NodeDeleted` to its watchers, drop their watches, and respond `Deleted`. */
-      Delete: (state, { number }, { from }) => {
+      /**
+       * With `unwatch`, drop the sender's watch. Delete the node, send `NodeDeleted` to its watchers, drop their watches,
+       * and respond `Deleted`.
+       */
+      Delete: (state, { number, unwatch }, { from }) => {
         if (isExpired(state, from)) return expired(state, from)
-        const { notifications, state: after } = deleting(state, (node) => node.number === number)
+        const before = unwatch ? withoutWatch(state, from) : state
+        const { notifications, state: after } = deleting(before, (node) => node.number === number)
         return next(after, notifications, send(from, { _tag: "Deleted" }))
       },
       /** Drop the sender's watch, delete its nodes, notify their watchers, and respond `Deleted`. */
@@ -247,7 +261,7 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
 }
 
 /**
- * A client of a queue lock. Its inputs are `acquire` and `release`.
+ * A client of a queue lock. Its inputs are `acquire` and `release`, and with `leaves` also `leave`.
  *
  * @param self - its name, from which it builds its identifiers.
  *
@@ -275,10 +289,18 @@ export const queueClient = (
     readonly identifies: boolean
     /** Whether a restarted client closes its old session. Defaults to true. */
     readonly closesOldSession?: boolean | undefined
+    /** Whether it may leave the queue while it waits. Defaults to false. */
+    readonly leaves?: boolean | undefined
   },
 ) => {
-  const { entries, identifies } = knownOptions("queueClient", options, ["entries", "identifies", "closesOldSession"])
+  const { entries, identifies, leaves = false } = knownOptions("queueClient", options, [
+    "entries",
+    "identifies",
+    "closesOldSession",
+    "leaves",
+  ])
   wholeNumber("entries", entries)
+  validateFlags({ leaves }, ["leaves"])
   const settings = resolveSettings("queueClient", options)
   const client = machine({
     volatile: {
@@ -300,9 +322,12 @@ export const queueClient = (
   const create = (state: State) => next(state, send(ensemble, { _tag: "Create", identifier: identifier(state) }))
   const list = (state: State) => next({ ...state, watches: false }, send(ensemble, { _tag: "GetChildren" }))
   const remove = (state: State, number: number) =>
-    next({ ...state, phase: "releasing" }, send(ensemble, { _tag: "Delete", number }))
+    next({ ...state, phase: "releasing" }, send(ensemble, { _tag: "Delete", number, ...leaves && { unwatch: true } }))
   const closeSession = (state: State) =>
     next({ ...state, phase: "releasing" }, send(ensemble, { _tag: "CloseSession" }))
+  const withdraw = (state: State) => state.number === null ? closeSession(state) : remove(state, state.number)
+  /** A client may leave while a request is in flight. The response precedes `Deleted`, and must not resume the wait. */
+  const hasLeft = (state: State): boolean => leaves && state.phase === "releasing"
   const rules = process({
     initial: { phase: "idle", watches: false, number: null, entries },
     /** Send `CloseSession`, and wait for `Deleted`: a node from before the crash would block the queue forever. */
@@ -318,15 +343,23 @@ export const queueClient = (
       release: due(
         input((state) => state.phase === "holding" && state.number !== null ? remove(state, state.number) : ignore),
       ),
+      ...leaves && {
+        /**
+         * If waiting, give up: send `Delete` for its node, or `CloseSession` if it does not know its `number`. Ignore
+         * the response to any earlier request.
+         */
+        leave: input((state) => state.phase === "waiting" ? withdraw({ ...state, watches: false }) : ignore),
+      },
     },
     receive: {
       /** Store `number`, and send `GetChildren`. */
-      Created: (state, { number }) => list({ ...state, number }),
+      Created: (state, { number }) => hasLeft(state) ? ignore : list({ ...state, number }),
       /**
        * If `number` is unknown, find its node by the identifier, or else send `Create` again. If no node precedes its
        * own, hold the lock. Otherwise send `Exists` for the one just before it.
        */
       Children: (state, { nodes }) => {
+        if (hasLeft(state)) return ignore
         const number = state.number ?? nodes.find((node) => node.identifier === identifier(state))?.number
         if (number === undefined) return create(state)
         const before = nodes.findLast((node) => node.number < number)
@@ -335,9 +368,9 @@ export const queueClient = (
           : next({ ...state, number }, send(ensemble, { _tag: "Exists", number: before.number }))
       },
       /** Set `watches`, and wait. */
-      Present: (state) => next({ ...state, watches: true }),
+      Present: (state) => hasLeft(state) ? ignore : next({ ...state, watches: true }),
       /** Send `GetChildren` again. */
-      Absent: (state) => list(state),
+      Absent: (state) => hasLeft(state) ? ignore : list(state),
       /** If it `watches`, stop, and send `GetChildren` again: the deleted node need not have been the holder's. */
       NodeDeleted: (state) => state.watches ? list(state) : ignore,
       /** Become idle. */
@@ -352,7 +385,7 @@ export const queueClient = (
     closed: (state, { from }) => {
       // Clients also have connections to each other, which are unused.
       if (from !== ensemble) return ignore
-      if (state.phase === "releasing") return state.number === null ? closeSession(state) : remove(state, state.number)
+      if (state.phase === "releasing") return withdraw(state)
       if (state.phase === "idle") return ignore
       if (state.phase === "holding") return list({ ...state, phase: "suspended" })
       return state.number === null && !identifies ? create(state) : list(state)
@@ -388,6 +421,8 @@ export const queueLock = <N extends Network>(
     readonly identifies?: boolean
     /** Whether a restarted client closes its old session. Defaults to true. */
     readonly closesOldSession?: boolean
+    /** Whether a waiting client may leave the queue, as on a timeout. Defaults to false. */
+    readonly leaves?: boolean
     /** A network of `connections`. */
     readonly network: N
     /** The faults that may happen. Defaults to none. */
@@ -396,11 +431,11 @@ export const queueLock = <N extends Network>(
     readonly detector?: Detector | DetectorKind
   },
 ) => {
-  const { clients, closesOldSession, detector = "perfect", entries, faults = {}, identifies = true, network } =
+  const { clients, closesOldSession, detector = "perfect", entries, faults = {}, identifies = true, leaves, network } =
     knownOptions(
       "queueLock",
       definition,
-      ["clients", "entries", "identifies", "closesOldSession", "network", "faults", "detector"],
+      ["clients", "entries", "identifies", "closesOldSession", "leaves", "network", "faults", "detector"],
     )
   wholeNumber("clients", clients, 1)
   wholeNumber("entries", entries, 1)
@@ -410,7 +445,9 @@ export const queueLock = <N extends Network>(
     name: "queue lock",
     processes: [
       named("ensemble", queueEnsemble(all)),
-      ...all.map((name) => named(name, queueClient(name, "ensemble", { entries, identifies, closesOldSession }))),
+      ...all.map((name) =>
+        named(name, queueClient(name, "ensemble", { entries, identifies, closesOldSession, leaves }))
+      ),
     ],
     network,
     faults,

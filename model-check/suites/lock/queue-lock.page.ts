@@ -3,11 +3,14 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
 import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 import { clientStyle } from "./shared-lock-style.ts"
 
 const ENSEMBLE = "ensemble"
+
+/** A client that has left the queue ignores the response to its last request. */
+const isAwaited = ({ before, process }: StepDetails): boolean => before.phase[process] !== "releasing"
 
 /** The page of the queue lock. */
 export const queueLockPage: ProtocolPage = {
@@ -55,25 +58,30 @@ export const queueLockPage: ProtocolPage = {
     start: "The queue is empty.",
     acquire: ({ process }) => `${process} requests the lock.`,
     release: ({ process }) => `${process} releases the lock.`,
+    leave: ({ process }) => `${process} gives up waiting.`,
     Create: onlyIf(
       (step) => isChanged(step, "created"),
       ({ after, from }) => `${from} gets number ${after.state.ensemble.created}.`,
     ),
-    Created: ({ message, process }) => `${process} has number ${message.number}, and lists the queue.`,
+    Created: onlyIf(
+      isAwaited,
+      ({ message, process }) => `${process} has number ${message.number}, and lists the queue.`,
+    ),
     GetChildren: ({ from }) => `The ensemble sends the queue to ${from}.`,
     Children: ({ after, process }) => {
       if (after.phase[process] === "holding") return `${process} is first. It holds the lock.`
+      if (after.phase[process] === "releasing") return `${process} has already given up.`
       const watched = after.channels[`${process} → ${ENSEMBLE}`].at(-1)?.number
       return watched === undefined
         ? `${process} does not find its node.`
         : `${process} is not first, and watches ${watched}.`
     },
     Exists: ({ from, message }) => `${from} will be notified when ${message.number} is deleted.`,
-    Present: ({ process }) => `${process} waits.`,
-    Absent: ({ process }) => `That node is gone. ${process} lists the queue again.`,
+    Present: onlyIf(isAwaited, ({ process }) => `${process} waits.`),
+    Absent: onlyIf(isAwaited, ({ process }) => `That node is gone. ${process} lists the queue again.`),
     NodeDeleted: ({ process }) => `${process} learns that its predecessor is deleted.`,
     Delete: ({ message }) => `Number ${message.number} leaves the queue.`,
-    CloseSession: ({ from }) => `The ensemble closes the old session of ${from}.`,
+    CloseSession: ({ from }) => `The ensemble closes the session of ${from}.`,
     Deleted: ({ process }) => `${process} is done.`,
     Expired: ({ process }) => `${process} learns that its session has expired.`,
     timeout: onlyIf(isChanged, ({ timer }) => `The ensemble expires the session of ${timer}.`),
@@ -95,6 +103,9 @@ export const queueLockPage: ProtocolPage = {
     suspends: "a disconnected client suspends its work",
     noDeadlock: "no client waits forever",
     starvationFree: "every waiting client eventually gets the lock",
+    leaverNeverHolds: "a client that has left the queue does not get the lock",
+    watchesPredecessor: "a client watches only the node just before its own",
+    nobodyStarves: "every waiting client that does not leave eventually gets the lock",
     clientsEnd: "in a terminal state, every live client is idle",
     ensembleEnds: "in a terminal state, no node or watch is left",
   },

@@ -1,16 +1,17 @@
 /**
- * The suite for ZooKeeper's lock recipe, with client crashes and broken connections, without node identifiers, and with
- * a live client's session expiring. Seeded bugs follow.
+ * The suite for ZooKeeper's lock recipe, with client crashes and broken connections, without node identifiers, with a
+ * live client's session expiring, and with waiting clients that leave. Seeded bugs follow.
  *
  * @module
  */
 import { Schema } from "effect"
 import { mutualExclusion, noDeadlock, starvationFree } from "../../../spec/lock/mutual-exclusion.ts"
-import { queueOrder } from "../../../spec/lock/queue-lock.ts"
+import { queueDepartures, queueOrder, withDepartures } from "../../../spec/lock/queue-lock.ts"
 import { queueLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, connections, type Faults, names } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
@@ -37,16 +38,18 @@ type Constants = ConstantsOf<typeof constants>
 interface Scenario extends Timing {
   readonly detector?: NonNullable<Parameters<typeof queueLock>[0]["detector"]>
   readonly faults?: Faults
+  readonly leaves?: boolean
 }
 
 const lock = (
   { clients, disconnects, entries, identifies, stops }: Constants,
-  { detector = "perfect", faults = {} }: Scenario,
+  { detector = "perfect", faults = {}, leaves }: Scenario,
 ) =>
   queueLock({
     clients,
     entries,
     identifies,
+    ...leaves && { leaves },
     network: connections({ disconnects }),
     faults: { crashStop: { total: stops, of: names("c", clients) }, ...faults },
     detector,
@@ -75,6 +78,9 @@ const restarting = modelWith({ faults: { crashRecovery: { total: 1, of: ["ensemb
 /** A client restarts, possibly before its session has expired. */
 const clientRestarts: Scenario = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
 
+/** One particular client crashes permanently. */
+const c2Stops: Scenario = { faults: { crashStop: { total: 1, of: ["c2"] } } }
+
 /** A live client's session expires. */
 const expires: Scenario = { detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } }
 
@@ -86,6 +92,35 @@ const expiring = modelWith(expires, (system, constants) => {
   const { exclusive: _, ...properties } = allProperties(system, constants)
   return properties
 })
+
+const departing = (constants: Constants, scenario: Scenario) => withDepartures(lock(constants, scenario))
+
+const departures = configurationRows(departing, [queueDepartures, (system) => mutualExclusion(system)], {
+  leaves: true,
+})
+
+/** The states that a row with departures must reach. */
+const WITNESSES = {
+  /** The node between a watcher and the holder's has gone. */
+  mayWatchPastGap: (s: AnyState) =>
+    s.state.ensemble.watches.some(({ number, watcher }: any) =>
+      s.state[watcher].number > number + 1 && s.phase[s.state.ensemble.nodes[0].session] === "holding"
+    ),
+  /** The listing that would have granted the lock is in flight. */
+  mayLeaveAtItsTurn: (s: AnyState) =>
+    s.hasLeft.c1 && s.channels["ensemble → c1"].some(({ nodes }: any) => nodes?.[0]?.number === s.state.c1.number),
+  mayLeaveWithoutNumber: (s: AnyState) =>
+    s.hasLeft.c1 && s.state.c1.number === null && s.state.ensemble.nodes.some(({ session }: any) => session === "c1"),
+  mayLeaveWhileWatching: (s: AnyState) =>
+    s.hasLeft.c1 && s.state.ensemble.watches.some(({ watcher }: any) => watcher === "c1"),
+}
+
+const withLeavers = (scenario: Scenario, ...witnesses: ReadonlyArray<keyof typeof WITNESSES>) =>
+  departures.modelWith(scenario, (system, constants) => ({
+    ...allProperties(system as never, constants),
+    ...queueDepartures(system),
+    ...Object.fromEntries(witnesses.map((name) => [name, system.reachable(WITNESSES[name])])),
+  }))
 
 const base = { clients: 2, entries: 1, disconnects: 0, stops: 0, identifies: true }
 const alone = { ...base, clients: 1, disconnects: 1 }
@@ -133,6 +168,22 @@ export const queueLockSuite: Suite = suite({
     }),
     holds("client-restarts-2", "A client restarts, and a connection breaks", {
       constants: { ...base, disconnects: 1 }, model: modelWith(clientRestarts, allProperties, { starvationFree }),
+    }),
+    holds("waiters-leave-3", "Waiting clients give up", {
+      constants: { ...base, clients: 3 }, model: withLeavers({ leaves: true }, "mayWatchPastGap", "mayLeaveWhileWatching"),
+    }),
+    holds("waiter-stops-3", "One particular client may crash permanently, also in the middle of the queue", {
+      constants: { ...base, clients: 3 }, ignores: ["stops"],
+      model: omitting(withLeavers(c2Stops, "mayWatchPastGap"), "leaverNeverHolds"),
+    }),
+    holds("leaves-and-returns-2", "Waiting clients give up, and request the lock again", {
+      constants: { ...base, entries: 2 }, model: withLeavers({ leaves: true }, "mayLeaveAtItsTurn"),
+    }),
+    holds("leaves-disconnected-2", "Waiting clients give up, and a connection breaks", {
+      constants: { ...base, disconnects: 1 }, model: withLeavers({ leaves: true }, "mayLeaveWithoutNumber"),
+    }),
+    holds("leaves-and-restarts-2", "Waiting clients give up, and a client restarts", {
+      constants: base, model: withLeavers({ ...clientRestarts, leaves: true }, "mayLeaveWhileWatching"),
     }),
     fuzzed("all-faults-5", "Five clients under every kind of fault", {
       constants: { ...base, clients: 5, entries: 2, disconnects: 1, stops: 1 }, model: allFaults,
@@ -241,6 +292,31 @@ export const queueLockSuite: Suite = suite({
         },
       },
     ),
+    departures.broken("sabotage-node-left-behind", "A client that gives up does not delete its node", {
+      constants: { ...base, entries: 2 }, violates: "nobodyStarves", steps: 21, target: "c",
+      bug: {
+        inputs: {
+          leave: (original, state) =>
+            state.watches ? next({ ...state, phase: "idle", watches: false, number: null }) : original(),
+        },
+      },
+    }),
+    departures.broken("sabotage-deletion-grants", "A client takes the lock when the client before it gives up", {
+      constants: { ...base, clients: 3 }, violates: "exclusive", steps: 17, target: "c",
+      bug: {
+        receive: {
+          NodeDeleted: (original, state) => state.watches ? next({ ...state, phase: "holding", watches: false }) : original(),
+        },
+      },
+    }),
+    departures.broken("sabotage-late-grant", "A client that has given up acts on a listing that was in flight", {
+      constants: { ...base, clients: 1 }, violates: "leaverNeverHolds", steps: 6, target: "c",
+      bug: { receive: { Children: (original, state) => original({ ...state, phase: "waiting" }) } },
+    }),
+    departures.broken("sabotage-watch-left-behind", "The watch of a client that has given up remains", {
+      constants: base, violates: "watchesPredecessor", steps: 10, target: "ensemble",
+      bug: { receive: { Delete: (original, state, { number }) => original(state, { _tag: "Delete", number }) } },
+    }),
     again("sabotage-deaf-to-expiry-unfinished", "A client ignores the expiry of its session, and never finishes", {
       repeats: "sabotage-deaf-to-expiry", violates: "clientsEnd", steps: 5,
     }),
