@@ -14,18 +14,14 @@ interface ProofLimits {
 }
 
 const KEYS_STAY = { assumption: "The proof assumes that keys never expire." }
-const FIXED_POOL = { gap: "The proof keeps the list of servers fixed, and has only the weights 0 and 1." }
-const ONE_RETRIER = { gap: "The proof is for one retrying service with `callsPerRetry: 10`." }
 
 /** The limits by the name of a proof. */
 export const PROOF_LIMITS: { readonly [proof: string]: ProofLimits } = {
-  "balance/round-robin": FIXED_POOL,
-  "balance/round-robin/turn": {},
-  "balance/round-robin/windows": {
-    gap: "The proofs cover requests between two changes of membership; `keepsTurn` covers each change alone.",
+  "balance/round-robin": {},
+  "balance/uniform-random": {},
+  "balance/uniform-random/chances": {
+    assumption: "The proof assumes that the caller draws by the chances that it gets.",
   },
-  "balance/uniform-random": FIXED_POOL,
-  "balance/uniform-random/chances": { gap: "The proof gives every server the weight 1." },
   "commit/presumed-abort": {},
   "commit/three-phase-commit": {},
   "commit/two-phase-commit": {},
@@ -70,9 +66,8 @@ export const PROOF_LIMITS: { readonly [proof: string]: ProofLimits } = {
   "service/deadline/timeout": { assumption: "The proof assumes bounded delay, exact timers, and no pause." },
   "service/idempotency-key": KEYS_STAY,
   "service/idempotency-key/requests": KEYS_STAY,
-  "service/retry-budget": ONE_RETRIER,
-  "service/retry-budget/attempts": ONE_RETRIER,
-  "service/retry-budget/payload": ONE_RETRIER,
+  "service/retry-budget": { assumption: "The proof gives all services of the chain the same policy." },
+  "service/retry-budget/payload": { gap: "The proof is for one retrying service." },
   "service/saga": { assumption: "The proof assumes that all sagas have the same steps, each at its own service." },
   "service/transactional-outbox": KEYS_STAY,
   "service/transactional-outbox/orders": {},

@@ -10,15 +10,20 @@ import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { routing } from "./router.ts"
 
 /**
- * The proof that uniform random chooses only healthy backends.
+ * The proof that uniform random chooses only healthy backends, with any weights, while they join, leave and fail.
  *
  * @category Proofs
  */
-export const uniformRandomProof: Proof = proof({ name: "balance/uniform-random", module: import.meta.url }, (any) => {
-  const members = any.names("b", "backends")
-  const { onlyHealthy } = routing(any, members, (cursor, request, drawn) => {
-    const isPossible = uniformRandom.chances({ members }, request).some(({ choice }) => choice === drawn)
-    return { backend: isPossible ? uniformRandom.choose({ members }, request, drawn).backend : null, state: cursor }
-  })
-  return { onlyHealthy }
-})
+export const uniformRandomProof: Proof = proof(
+  { name: "balance/uniform-random", module: import.meta.url },
+  (any) =>
+    routing(any, {
+      balancer: uniformRandom,
+      empty: { members: [] },
+      choose: (state, request, drawn) => {
+        const chances = uniformRandom.chances(state, request)
+        const isPossible = chances.length === 0 || chances.some(({ choice }) => choice === drawn)
+        return isPossible ? uniformRandom.choose(state, request, drawn) : undefined
+      },
+    }).statements,
+)

@@ -72,8 +72,9 @@ export const roundRobin = balancer<State>({
    * past the end, set it to 0.
    */
   leave: ({ members, next }, backend) => {
-    const left = members.filter((member) => member !== backend)
-    const moved = members.indexOf(backend) < next ? next - 1 : next
+    const index = members.indexOf(backend)
+    const left = members.toSpliced(index, 1)
+    const moved = index < next ? next - 1 : next
     return { members: left, next: moved === left.length ? 0 : moved }
   },
   /**
@@ -81,8 +82,8 @@ export const roundRobin = balancer<State>({
    * or to 0 after the last member.
    */
   choose: ({ members, next }, request) => {
-    const inTurn = [...members.slice(next), ...members.slice(0, next)]
-    const backend = inTurn.find((member) => isCandidate(request, member)) as string
-    return { state: { members, next: (members.indexOf(backend) + 1) % members.length }, backend }
+    const ahead = members.findIndex((member, index) => index >= next && isCandidate(request, member))
+    const turn = ahead === -1 ? members.findIndex((member) => isCandidate(request, member)) : ahead
+    return { state: { members, next: (turn + 1) % members.length }, backend: members[turn] }
   },
 })

@@ -64,7 +64,7 @@ describe("the table of reference protocols", () => {
     expect(cellsOf("commit/two-phase-commit", "agreement", "terminates"))
       .toEqual(["✓", "[✓](docs/conformance-clusters.md#atomic-commit)"])
     expect(cellsOf("service/retry-budget", "bounded"))
-      .toEqual(["[one retrier](docs/proofs.md#shipped-proofs)", "–"])
+      .toEqual(["[at each hop](docs/proofs.md#shipped-proofs)", "–"])
     expect(cellsOf("service/saga", "whole")[0]).toBe("✓")
   })
 

@@ -239,7 +239,7 @@ const BLIND: ReadonlyArray<TrackedBug> = [
     name: "cursor-stays-behind-unhealthy",
     source: "apple/servicetalk#3021",
     foundBy: "anything-10",
-    edits: [edit("balance/round-robin", "next: (members.indexOf(backend) + 1)", "next: (next + 1)")],
+    edits: [edit("balance/round-robin", "next: (turn + 1)", "next: (next + 1)")],
   },
 ]
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { simpleBackendError } from "../../spec/balance/router.ts"
+import { validation } from "../../spec/balance/router.ts"
 import { simpleLearn, simpleResponseFor, simpleWithVotes } from "../../spec/consensus/multi-paxos-definitions.ts"
 import { counter } from "../../spec/consensus/multi-paxos.ts"
 import { simpleFitting } from "../../spec/simple-fitting.ts"
@@ -52,14 +52,14 @@ const agreement = <Args extends ReadonlyArray<unknown>>(
   return fc.property(all, (args) => void expect(defined(args)).toEqual(real(...args)))
 }
 
-const backends = few(fc.record({ name: client, weight: fc.constantFrom(1, 0, -1) }), 2)
+const backends = few(fc.record({ name: client, weight: fc.constantFrom(1, 0, -1, 256) }), 2)
 
 it.each(Object.entries({
   withVotes: agreement(withVotes, simpleWithVotes, fc.tuple(votes, votes)),
   learn: agreement(learn, simpleLearn, fc.tuple(fc.constant(counter), state, choices)),
   responseFor: agreement(responseFor, simpleResponseFor, fc.tuple(applied, fc.record({ client, sequence: small }))),
   fitting: agreement(fitting<unknown>, simpleFitting, fc.tuple(votes, fc.constantFrom(1, 100, Infinity))),
-  backendError: agreement(backendError, simpleBackendError, fc.tuple(backends)),
+  backendError: agreement(backendError, validation.as, fc.tuple(backends)),
 }))("the definition of %s, which a proof trusts, returns what the real function does", async (_, agrees) => {
   await fc.assert(agrees, { ...replay, numRuns: models(2_000) })
 })

@@ -27,7 +27,7 @@ export const roundRobinPage: ProtocolPage = {
     server is not a candidate ([[takesTurns]]). If it [does not skip](bug:sabotage-blind), unhealthy servers get
     requests ([[onlyHealthy]]).`,
     `Take two servers that stay candidates. Between two requests to one, the index goes once around the ring, and so
-    gives the other exactly one. Their counts differ by at most one, wherever you start counting ([[sameRound]],
+    gives the other exactly one. Their counts differ by at most one, wherever you start counting ([[leaderWaits]],
     [[evenly]]), unless the balancer [always searches from the start](bug:sabotage-first-healthy).`,
     `This survives a change of membership if the remaining servers keep their order, and the index keeps its place
     among them ([[keepsTurn]]). If it is [not adjusted for a removed server](bug:sabotage-leaves-gap), another loses

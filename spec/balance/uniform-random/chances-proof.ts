@@ -2,60 +2,72 @@
  * # Proof that uniform random is uniform
  *
  * Each of any number *n* of candidates has one chance, of 1 in *n*, and the backend that is drawn is the one chosen.
- * No lemma restricts the stored list of members, so the proof covers every list that includes the candidates.
+ * The prover can count only a whole list of names, so the candidates are such a list. A draw reads nothing but the
+ * members, and no lemma restricts them: the proof covers one request after any history of joins and leaves.
  *
  * @module
  */
 import { Schema } from "effect"
-import { backendError } from "../../../src/balance/backend-error.ts"
-import { uniformRandom } from "../../../src/balance/uniform-random.ts"
+import { MembersOnly, uniformRandom } from "../../../src/balance/uniform-random.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { ignore } from "../../../src/system/process/process.ts"
 import { machine } from "../../../src/system/process/shipped-machine.ts"
 import { isUniqueBy } from "../../../src/system/proof/lists.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
-import { simpleBackendError } from "../router.ts"
+import { validation } from "../router.ts"
 
-const durable = { members: Schema.Array(Schema.String), isUniform: Schema.Boolean }
-const fields = Object.keys(durable)
-const { input, next, process } = machine({ durable, messages: Schema.Never })
+const { input, next, process } = machine({
+  durable: { balancer: MembersOnly, isUniform: Schema.Boolean },
+  messages: Schema.Never,
+})
 
 /**
- * The proof that uniform random gives each of any number of candidates the same chance. The caller draws by these
- * chances: `sampleChoice` and the source of randomness are outside the proof.
+ * The proof that uniform random gives each of any number of candidates the same chance, whatever their weights. The
+ * caller draws by these chances: `sampleChoice` and the source of randomness are outside the proof.
  *
  * @category Proofs
  */
 export const uniformRandomChancesProof: Proof = proof(
   { name: "balance/uniform-random/chances", module: import.meta.url },
   (any) => {
-    const healthy: ReadonlyArray<string> = any.names("b", "healthy backends")
-    const down = any.names("d", "backends that are down")
-    const weight = any.fixed("weights", 1)
-    const request = { key: any.fixed("key", ""), candidates: healthy.map((name) => ({ name, weight })) }
-    const joining = (names: ReadonlyArray<string>) =>
-      input(
-        { name: names },
-        (state, { name }) =>
-          state.members.includes(name) ? ignore : next({ ...state, members: [...state.members, name] }),
-      )
-    const draw = input({ drawn: healthy }, ({ members }, { drawn }) => {
-      if (!healthy.every((name) => members.includes(name))) return ignore
-      const chances = uniformRandom.chances({ members }, request)
+    const candidates: ReadonlyArray<string> = any.names("b", "candidates")
+    const others: ReadonlyArray<string> = any.names("d", "other backends")
+    const weight = any.integers("weight", candidates, 1)
+    const listing = any.integers("listing", others)
+    const [rank, otherRank] = [any.integers("rank", candidates), any.integers("other rank", others)]
+    const key = any.fixed("key", "")
+    /** Any of the other backends are listed too, with weight 0. */
+    const request = () => ({
+      key,
+      candidates: [
+        ...candidates.map((name) => ({ name, weight: weight(name), rank: rank(name) })),
+        ...others.filter((name) => listing(name) === 1).map((name) => ({ name, weight: 0, rank: otherRank(name) })),
+      ].toSorted((one, other) => one.rank - other.rank).map(({ name, weight }) => ({ name, weight })),
+    })
+    /** The backend joins, or leaves if it is a member. */
+    const changing = (names: ReadonlyArray<string>) =>
+      input({ name: names }, (s, { name }) => {
+        const change = s.balancer.members.includes(name) ? uniformRandom.leave : uniformRandom.join
+        return next({ ...s, balancer: change(s.balancer, name) })
+      })
+    const draw = input({ drawn: candidates }, ({ balancer }, { drawn }) => {
+      const listed = request()
+      if (!listed.candidates.every(({ name }) => balancer.members.includes(name))) return ignore
+      const chances = uniformRandom.chances(balancer, listed)
       const isEven = isUniqueBy(chances, ({ choice }) => choice) && chances.some(({ choice }) => choice === drawn) &&
         chances.every(({ choice, probability: { denominator, numerator } }) =>
-          healthy.includes(choice) && numerator === 1 && denominator === healthy.length
+          candidates.includes(choice) && numerator === 1 && denominator === candidates.length
         )
-      return next({ members, isUniform: isEven && uniformRandom.choose({ members }, request, drawn).backend === drawn })
+      return next({ balancer, isUniform: isEven && uniformRandom.choose(balancer, listed, drawn).backend === drawn })
     })
-    const inputs = { joinHealthy: joining(healthy), joinDown: joining(down), draw }
+    const inputs = { changeCandidate: changing(candidates), changeOther: changing(others), draw }
     const { always } = any.system({
-      processes: [named("router", process({ initial: { members: [], isUniform: true }, inputs }))],
-      focus: { fields, messages: [], definitions: [{ call: backendError, as: simpleBackendError }] },
+      processes: [named("router", process({ initial: { balancer: { members: [] }, isUniform: true }, inputs }))],
+      focus: { fields: ["balancer", "members", "isUniform"], messages: [], definitions: [validation] },
     })
     return {
       uniform: always(
-        "Each of n candidates has the chance 1/n, and the drawn one is chosen. Drawing is up to the caller.",
+        "Each of n candidates has the chance 1/n, whatever its weight, and the drawn one is chosen. Drawing is up to the caller.",
         (s) => s.state("router").isUniform,
       ),
     }

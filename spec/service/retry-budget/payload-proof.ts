@@ -18,7 +18,7 @@ export const retryPayloadProof: Proof = proof(
   (any) => {
     const callers = any.names("c", "callers")
     const attempts = any.integer("attempts", 1)
-    const budget = { reserve: any.integer("reserve", 1), callsPerRetry: any.fixed("callsPerRetry", 10) }
+    const budget = { reserve: any.integer("reserve", 1), callsPerRetry: any.integer("callsPerRetry", 1) }
     any.fixed("retriers", 1)
     const [retrier] = retrierProcesses(["retrier" as const], "service", callers, { attempts, budget })
     const unreachable = {

@@ -149,7 +149,7 @@ describe("a setting that is known to be unsafe", () => {
 })
 
 describe("a seeded bug in the source", () => {
-  const SETUPS = ["spec/service/circuit-breaker/setup.ts", "spec/service/retry-budget/setup.ts"]
+  const SETUPS = ["spec/service/circuit-breaker/setup.ts"]
   const seeded = (name: string, path: string, right: string, wrong: string, others: ReadonlyArray<string> = []) => {
     expect(sourceOf(path)).toContain(right)
     const shipped = proofs.find((proof) => proof.name === name)!
@@ -167,16 +167,7 @@ describe("a seeded bug in the source", () => {
     ["service/idempotency-key", "requests in progress are not searched", "", ", ...state.working].find", "].find"],
     ["service/transactional-outbox", "the other rows are marked", "", "keyOf(row.id) === key", "keyOf(row.id) !== key"],
     ["service/circuit-breaker", "a second probe is admitted", "", `"half-open" && isProbed`, `"half-open" && false`],
-    ["service/retry-budget", "a retry needs no credit", "", " || state.credit < price", ""],
-    ["balance/round-robin", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
-    [
-      "balance/uniform-random",
-      "all members have a chance",
-      "",
-      "(_, { candidates }) => equallyLikely(candidates.map(({ name }) => name))",
-      "({ members }) => equallyLikely(members)",
-    ],
-  ].filter(([name]) => all || !/round-robin/.test(name)))(
+  ])(
     "is refuted by the solver: %s, if %s",
     async (name, _, part, right, wrong) => {
       const result = await plainResultOf(await seeded(name, `src/${name}${part}.ts`, right, wrong), { maxStates: 1 })
@@ -189,9 +180,6 @@ describe("a seeded bug in the source", () => {
   it.each([
       ["lock/pessimistic-lock/exclusion", "a retransmission restarts the term", "", "extension: asked }))", "extension: asked }), setTimer(timerOf(asked), term))"],
       ["lock/pessimistic-lock/exclusion", "a client ignores its timers", "", "{ even: onTermEnd, odd: onTermEnd }", "{ even: () => ignore, odd: () => ignore }"],
-      ["balance/round-robin/windows", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
-      ["balance/round-robin/turn", "a leave moves no cursor", "", "next ? next - 1 : next", "next ? next : next"],
-      ["balance/uniform-random/chances", "the first candidate is always taken", "", "backend: choice })", "backend: _.candidates[0].name })"],
       ["service/idempotency-key/requests", "a client's new key replaces its earlier ones", "", "[...unexpired(state, context), {", "[...state.done.filter((one) => one.client !== client), {"],
     ["service/idempotency-key/requests", "a completed request is not compared", "", "if (!isSameValue(known.request", `if (!("result" in known) && !isSameValue(known.request`],
     ["service/idempotency-key/requests", "a reused key is forgotten", "", `next(state, send(from, { _tag: "KeyReused"`, `next({ ...state, done: state.done.filter((one) => one.key !== key) }, send(from, { _tag: "KeyReused"`],
@@ -199,10 +187,7 @@ describe("a seeded bug in the source", () => {
     ["service/circuit-breaker/threshold", "it opens 1,000 failures late", "", "+ 1 === threshold", "+ 1 === threshold + 1_000"],
     ["service/circuit-breaker/probe", "it closes without a probe", "", `next(transition("half-open", state))`, `next(transition("closed", state))`],
     ["lock/pessimistic-lock/exclusion", "the server is given the term", "/constructors", "pessimisticLockServer(lease)", "pessimisticLockServer(term)"],
-    ["balance/round-robin/windows", "the order of the candidates decides", "", "inTurn.find((member) => isCandidate(request, member))", "(request.candidates.find(({ name }) => members.indexOf(name) >= next) ?? request.candidates[0]).name"],
     ["lock/optimistic-lock/outcome", "a client that gives up reports success", "", `phase: "givenUp", refusals`, `phase: "updated", refusals`],
-    ["service/retry-budget/attempts", "attempts are unlimited", "", " || tried.attempt === attempts", ""],
-    ["service/retry-budget/attempts", "a retry sets its timer again", "", "send(service, tried.call))", "send(service, tried.call), setTimer(callTimer(caller), 1))"],
     ["replication/redundant-workers", "the workers are given no key", "/constructors", `"service", keyOf, attempts`, `"service", keyOf: "nothing", attempts`],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
@@ -218,7 +203,6 @@ describe("a seeded bug in the source", () => {
     // The solver needs half a minute to refute this one.
     ...all ? [{ name: "lock/optimistic-lock/once", bug: "the store accepts an older version", handler: "store receives CompareAndSet", goal: "noLostUpdate", right: "read[compares] === record[compares]", wrong: "read[compares] <= record[compares]" }] : [],
     { name: "consensus/single-decree-paxos", bug: "the proposers share ballots", handler: "p restarts", goal: "ballotsAreOwn", right: "index + Math.ceil((state.highest + 1 - index) / proposers) * proposers", wrong: "state.highest + 1" },
-    { name: "balance/uniform-random", bug: "a backend of weight 0 is a candidate", handler: "router input route", goal: "onlyHealthy", path: "src/balance/balancer.ts", users: ["src/balance/built-in.ts"], right: "({ weight }) => weight > 0) }", wrong: "({ weight }) => weight >= 0) }" },
     { name: "service/transactional-outbox/orders", bug: "a sample is opened instead of the order", handler: "service input begin", goal: "asGiven", right: "{ id, order }] }", wrong: "{ id, order: orders[0] }] }" },
     { name: "service/circuit-breaker/cool-down", bug: "it cools down for its timeout", handler: "breaker receives Failed", goal: "coolDownLasts", right: `setTimer("rest", coolDown)`, wrong: `setTimer("rest", timeout)` },
     { name: "service/circuit-breaker/payload", bug: "a caller sends a sample instead of its request", handler: "c input call", goal: "ownRequest", path: CALL, users: PAYLOADS, right: "caller: self, id, request }", wrong: "caller: self, id, request: requests[0] }" },
@@ -274,6 +258,42 @@ describe("a seeded bug in the source", () => {
       violated: "notInVain",
     })
   })
+
+  const [ROUND_ROBIN, RANDOM, RETRIES] = ["balance/round-robin", "balance/uniform-random", "service/retry-budget"]
+  const IN_BALANCER = { path: "src/balance/balancer.ts", users: ["src/balance/built-in.ts"] }
+  const IN_CHAIN = { path: "src/service/retry-budget/constructors.ts" }
+  const WEIGHT_ZERO = {
+    ...IN_BALANCER,
+    right: "({ weight }) => weight > 0) }",
+    wrong: "({ weight }) => weight >= 0) }",
+  }
+  // Without a goal, the handler throws. The solver finds no counterexample that needs eight names, and must give up.
+  // dprint-ignore
+  it.each<{ name: string; bug: string; handler: string; goal?: string; isLarge?: boolean; path?: string; users?: ReadonlyArray<string>; right: string; wrong: string }>([
+    { name: ROUND_ROBIN, bug: "a join resets the index", handler: "router input join", goal: "keepsTurn", right: "  leave: (", wrong: "  join: ({ members }, backend) => ({ members: [...members, backend], next: 0 }),\n  leave: (" },
+    { name: RANDOM, bug: "a backend of weight 0 is a candidate", handler: "router input route", goal: "onlyHealthy", ...WEIGHT_ZERO },
+    { name: `${RANDOM}/chances`, bug: "weights from 256 count as 0", handler: "router input draw", goal: "uniform", ...WEIGHT_ZERO, wrong: "({ weight }) => weight > 0 && weight < 256) }" },
+    { name: RETRIES, bug: "any credit pays for a retry", handler: "s receives Failed", goal: "creditIsEarned", right: "state.credit < price", wrong: "state.credit < 1" },
+    ...longRows([
+      { name: ROUND_ROBIN, bug: "a leave moves no index", handler: "router input leave", goal: "keepsTurn", right: "index < next ? next - 1 : next", wrong: "next" },
+      { name: ROUND_ROBIN, bug: "a leave moves no index from 7", handler: "router input leave", goal: "keepsTurn", isLarge: true, right: "index < next ?", wrong: "index < next && next < 7 ?" },
+      { name: ROUND_ROBIN, bug: "the index advances by one after a skip", handler: "router input route", goal: "leaderWaits", right: "(turn + 1)", wrong: "(next + 1)" },
+      { name: ROUND_ROBIN, bug: "a backend of weight 0 is a candidate", handler: "router input route", goal: "onlyHealthy", ...WEIGHT_ZERO },
+      { name: RANDOM, bug: "all members have a chance", handler: "router input route", right: "(_, { candidates }) => equallyLikely(candidates.map(({ name }) => name))", wrong: "({ members }) => equallyLikely(members)" },
+      { name: RANDOM, bug: "a leave removes the other members", handler: "router input leave", ...IN_BALANCER, right: "member !== backend", wrong: "member === backend" },
+      { name: `${RANDOM}/chances`, bug: "the first candidate is always taken", handler: "router input draw", goal: "uniform", right: "backend: choice })", wrong: "backend: _.candidates[0].name })" },
+      { name: RETRIES, bug: "a retry costs at most 10", handler: "s receives Failed", goal: "creditIsEarned", right: ": [budget.callsPerRetry,", wrong: ": [Math.min(budget.callsPerRetry, 10)," },
+      { name: RETRIES, bug: "the eighth retrier has no budget", handler: "s receives Failed", goal: "creditIsEarned", isLarge: true, ...IN_CHAIN, right: "?? last, ...retries }", wrong: "?? last, ...retries, budget: index < 7 ? retries.budget : undefined }" },
+      { name: RETRIES, bug: "attempts are unlimited", handler: "s receives Failed", goal: "withinAttempts", right: " || tried.attempt === attempts", wrong: "" },
+      { name: RETRIES, bug: "a retry sets its timer again", handler: "s timer call-c", goal: "creditIsEarned", right: "send(service, tried.call))", wrong: "send(service, tried.call), setTimer(callTimer(caller), 1))" },
+    ]),
+  ])("is not proved: $name, if $bug", async ({ goal, handler, isLarge, name, path, right, users, wrong }) => {
+    const proof = await seeded(name, path ?? `src/${suiteOf({ name })}.ts`, right, wrong, users)
+    const outcome = await outcomeOfHandler(proof, handler)
+    const failed = outcome.kind === "refuted" ? [outcome.counterexample.obligation] : Reflect.get(outcome, "open")
+    expect({ kind: outcome.kind, goals: failed?.map(({ goal }: Obligation) => goal?.name) })
+      .toEqual({ kind: isLarge ? "unknown" : "refuted", goals: expect.arrayContaining([goal]) })
+  }, 1_800_000)
 
   const [PAYLOAD, VALUES] = ["commit/two-phase-commit/payload", "consensus/single-decree-paxos/values"]
   // dprint-ignore
