@@ -214,12 +214,14 @@ describe("a seeded bug in the source", () => {
   })
 
   // dprint-ignore
-  it.each(longRows([
-    { bug: "an early undo is not recorded", handler: "s receives UndoStep", right: "return { ...log, steps }", wrong: "return log" },
+  it.each([
     { bug: "the deadline skips the current step", handler: "g timer deadline", right: "({ at }) => backwards(at)", wrong: "({ at }) => backwards(at - 1)" },
-    { bug: "it may abort at the pivot", handler: "g input begin", right: "slice(0, at + 1)", wrong: "slice(0, at)" },
-    { bug: "it may abort at a later step that has a compensation", handler: "g receives StepDone", right: "slice(0, at + 1)", wrong: "slice(at, at + 1)" },
-  ]))("fails the proof of sagas, if $bug", async ({ handler, right, wrong }) => {
+    ...longRows([
+      { bug: "an early undo is not recorded", handler: "s receives UndoStep", right: "return { ...log, steps }", wrong: "return log" },
+      { bug: "it may abort at the pivot", handler: "g input begin", right: "slice(0, at + 1)", wrong: "slice(0, at)" },
+      { bug: "it may abort at a later step that has a compensation", handler: "g restarts", right: "slice(0, at + 1)", wrong: "slice(at, at + 1)" },
+    ]),
+  ])("fails the proof of sagas, if $bug", async ({ handler, right, wrong }) => {
     const proof = await seeded("service/saga", "src/service/saga.ts", right, wrong)
     expect(await outcomeOfHandler(proof, handler)).toMatchObject({ kind: "refuted" })
   })
