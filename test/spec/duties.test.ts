@@ -107,6 +107,8 @@ it("marks a violated lemma of any kind in the report, in JSON and in the summary
   expect(outcomeText(outcome, plain)).toMatch(/staysSilent \(lemma, step, 1 step\)[^]*A lemma only states/)
   expect(checkResult(outcome).properties).toMatchObject([{ name: "staysSilent", isLemma: true }])
   expect(finishedLine(renderOutcome(outcome, asJson))).toContain("(lemma) ✗")
+})
+
 describe("a duty that varies a field", () => {
   const Offer = Schema.TaggedUnion({ Offer: { round: Schema.Int, read: Schema.Struct({ version: Schema.Int }) } })
   type Offer = typeof Offer.Type
