@@ -8,7 +8,7 @@
 import { FAILURE_KINDS } from "../suite-definition/failure-kind.ts"
 import { addEventListener, document, type Element, element, history, location, part } from "./browser/dom.ts"
 import { explore } from "./browser/explore.ts"
-import type { WorkerResponse } from "./request.ts"
+import { LOADING, ModelHost, type WorkerResponse } from "./model-host.ts"
 import type { Chosen, ModelChoice } from "./worker.ts"
 
 const { Blob, URL, Worker } = globalThis as any
@@ -25,26 +25,35 @@ const GROUPS = [
   ...Object.entries(FAILURE_KINDS).map(([kind, { label }]) => ({ kind, label: `${label}s` })),
 ]
 
+/** A model that a worker has loaded. */
+interface OpenedModel {
+  readonly host: ModelHost<Chosen>
+  readonly chosen: Chosen
+}
+
 /**
- * Starts the worker and returns a function that sends it requests. Its source is embedded, so the page also works from
- * disk.
+ * Loads a model in a worker.
+ *
+ * @param script - the URL of the worker's source.
  */
-const connectWorker = (text: string) => {
-  const worker = new Worker(URL.createObjectURL(new Blob([text], { type: "text/javascript" })))
-  const waiting = new Map<number, (response: WorkerResponse) => void>()
-  let number = 0
-  worker.addEventListener("message", ({ data }: { readonly data: WorkerResponse }) => waiting.get(data.number)?.(data))
-  return (request: object, onProgress: (status: string) => void = () => {}): Promise<any> =>
-    new Promise((resolve, reject) => {
-      const mine = ++number
-      waiting.set(mine, ({ answer, error, progress }) => {
-        if (progress !== undefined) return onProgress(progress)
-        waiting.delete(mine)
-        if (error === undefined) resolve(answer)
-        else reject(new Error(error))
-      })
-      worker.postMessage({ ...request, number: mine })
-    })
+const openModel = async (script: string, choice: ModelChoice): Promise<OpenedModel> => {
+  let chosen: Chosen | undefined
+  const host = new ModelHost<Chosen>(({ onCrash, onResponse }) => {
+    const worker = new Worker(script)
+    worker.addEventListener("message", ({ data }: { readonly data: WorkerResponse }) => onResponse(data))
+    worker.addEventListener("error", ({ message = "the browser did not start the checker" }) => onCrash(message))
+    // With a path, a suite's name alone would select another configuration than the one that is shown.
+    const again = chosen && { name: `${chosen.suite}/${chosen.configuration}`, set: chosen.set, hasPath: true }
+    worker.postMessage({ number: LOADING, choice: again ?? choice })
+    return worker
+  })
+  try {
+    chosen = await host.loaded
+    return { host, chosen }
+  } catch (error) {
+    host.stop((error as Error).message)
+    throw error
+  }
 }
 
 /** Parses the URL's query, such as `?commit/two-phase-commit/blocked-2&participants=3`. */
@@ -64,6 +73,26 @@ const urlOf = (name: string, set: ReadonlyArray<string> = [], fragment = ""): st
 
 const showStatus = (status: string): void => {
   part("verdict").textContent = status
+}
+
+/** Opens the first candidate that loads, and shows the error of the preferred one if that fails. */
+const openFirstOf = async (candidates: ReadonlyArray<ModelChoice>): Promise<OpenedModel | undefined> => {
+  // The worker's source is embedded, so that the page also works from disk.
+  const script = URL.createObjectURL(new Blob([part("worker").textContent], { type: "text/javascript" }))
+  for (const choice of candidates) {
+    try {
+      return await openModel(script, choice)
+    } catch (error) {
+      if (choice === candidates[0]) showStatus((error as Error).message)
+    }
+  }
+  return undefined
+}
+
+/** Replaces the placeholders of a page that has no model to show. Its menu of protocols still works. */
+const showFailure = (): void => {
+  part("configuration").replaceChildren()
+  part("next-steps").textContent = "This model could not be loaded."
 }
 
 /** Opens another model. The browser keeps this page meanwhile, so the model that the menus no longer name is hidden. */
@@ -118,29 +147,19 @@ const listenToForm = ({ configuration, constants, set, suite }: Chosen): void =>
 
 /** Starts the worker, and shows the configuration in the URL. */
 export const chooseAndExplore = async (): Promise<void> => {
-  const send = connectWorker(part("worker").textContent)
-  /** Returns the first candidate that loads, and shows the error if the preferred one fails. */
-  const choose = async ([wanted, ...others]: ReadonlyArray<ModelChoice>): Promise<Chosen> => {
-    try {
-      return await send({ choice: wanted })
-    } catch (error) {
-      if (others.length === 0) throw error
-      const chosen = await choose(others)
-      showStatus((error as Error).message)
-      return chosen
-    }
-  }
   const choice = choiceInUrl()
   const hasPath = location.hash !== ""
   const name = choice.name || (hasPath ? FORMERLY_FIRST : FIRST)
   const suite = suiteOf(name)
   part("suite").value = suite ?? ""
   part("suite").addEventListener("change", () => leaveFor(urlOf(part("suite").value)))
-  const chosen = await choose([
+  const opened = await openFirstOf([
     { ...choice, name, hasPath },
     { name, set: {}, hasPath },
     { name: suite ?? FIRST, set: {} },
   ])
+  if (opened === undefined) return showFailure()
+  const { chosen, host } = opened
   // The path belongs to the configuration that the link names.
   const isNamed = name === chosen.suite || name === `${chosen.suite}/${chosen.configuration}`
   const ignored = Object.keys(choice.set).filter((name) => !(name in chosen.set))
@@ -149,15 +168,16 @@ export const chooseAndExplore = async (): Promise<void> => {
   }
   // The URL is the link that the reader shares, so it names exactly the model that is shown.
   const set = Object.entries(chosen.set).map((pair) => pair.join("="))
-  history.replaceState(null, "", urlOf(`${chosen.suite}/${chosen.configuration}`, set, isNamed ? location.hash : ""))
+  const url = urlOf(`${chosen.suite}/${chosen.configuration}`, set, isNamed ? location.hash : "")
+  history.replaceState(history.state, "", url)
   showChoice(chosen)
   listenToForm(chosen)
   part("check").addEventListener("click", () => {
     showStatus("Checking … Any other action cancels the check.")
-    void send({ check: true }, (progress) => showStatus(`Checking: ${progress} …`))
+    void host.send({ check: true }, (progress) => showStatus(`Checking: ${progress} …`))
       .then(showStatus, ({ message }: Error) => showStatus(message))
   })
-  explore((request: object) => send({ request }), chosen.begins, {
+  explore((request: object) => host.send({ request }), chosen.begins, {
     hint: "This link opens the same configuration, constants and path.",
     copy: "Copy link",
     text: (fragment) => new URL(fragment, location.href).href,

@@ -5,13 +5,15 @@
  */
 import {
   type AnyNode,
+  type AssignmentExpression,
   type BinaryExpression,
   type CallExpression,
   type ExpressionStatement,
   type MemberExpression,
   parse,
+  type UpdateExpression,
 } from "acorn"
-import type { ConditionRuntime } from "./condition-runtime.ts"
+import type { Comparison, ConditionRuntime } from "./condition-runtime.ts"
 
 /** The name under which the rewritten condition expects its runtime. */
 export const RUNTIME = "$runtime"
@@ -21,11 +23,55 @@ const EQUALITIES: ReadonlySet<string> = new Set(["===", "!==", "==", "!="])
 /** A `Map` or a `switch` would bypass the runtime, and so miss states that the tables show. */
 const BY_IDENTITY = "would compare records by identity; use ===, filter or new Set"
 
+/** The explanation of a `=` that was probably meant as a comparison. */
+export const ASSIGNS = "= assigns a value; write === to compare"
+
 /** Valid JavaScript that a condition cannot use. The message says what to write instead. */
 export class Unsupported extends Error {}
 
 const isNode = (value: unknown): value is AnyNode =>
   typeof value === "object" && value !== null && "type" in value && "start" in value
+
+const childrenOf = (node: AnyNode): ReadonlyArray<AnyNode> => Object.values(node).flat().filter(isNode)
+
+/** The identifiers in a pattern. */
+const namesIn = (node: AnyNode): ReadonlyArray<string> =>
+  node.type === "Identifier" ? [node.name] : childrenOf(node).flatMap(namesIn)
+
+/** The names that are declared with `let`, `var` or `const` in a function's body, but not in a nested function. */
+const declaredIn = (node: AnyNode): ReadonlyArray<string> => {
+  if ("params" in node) return []
+  return node.type === "VariableDeclarator" ? namesIn(node.id) : childrenOf(node).flatMap(declaredIn)
+}
+
+/** The names that belong to the enclosing functions of a condition, rather than to the state. */
+interface Locals {
+  readonly variables: ReadonlyArray<string>
+  readonly parameters: ReadonlyArray<string>
+}
+
+/** Whether an assignment changes only a local name. A parameter may accumulate, but `(p) => p = "a"` is a typo. */
+const isLocal = (node: AssignmentExpression | UpdateExpression, { parameters, variables }: Locals): boolean => {
+  const target = node.type === "UpdateExpression" ? node.argument : node.left
+  const allowed = node.operator === "=" ? variables : [...variables, ...parameters]
+  return target.type !== "MemberExpression" && namesIn(target).every((name) => allowed.includes(name))
+}
+
+/** @throws {@link Unsupported} if the code assigns to anything but a local name. */
+const rejectAssignments = (node: AnyNode, outer: Locals = { variables: [], parameters: [] }): void => {
+  if ((node.type === "AssignmentExpression" || node.type === "UpdateExpression") && !isLocal(node, outer)) {
+    throw new Unsupported(
+      node.operator === "=" ? ASSIGNS : `a condition cannot change the state; remove ${node.operator}`,
+    )
+  }
+  const locals = "params" in node
+    ? {
+      variables: [...outer.variables, ...declaredIn(node.body)],
+      parameters: [...outer.parameters, ...node.params.flatMap(namesIn)],
+    }
+    : outer
+  for (const child of childrenOf(node)) rejectAssignments(child, locals)
+}
 
 const isText = (node: AnyNode): boolean => node.type === "Literal" && typeof node.value === "string"
 
@@ -47,7 +93,7 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
   const around = (node: AnyNode): string => {
     let [code, at] = ["", node.start]
     // In a shorthand property, the key and the value overlap.
-    const children = Object.values(node).flat().filter(isNode).toSorted((a, b) => a.start - b.start || b.end - a.end)
+    const children = childrenOf(node).toSorted((a, b) => a.start - b.start || b.end - a.end)
     for (const child of children) {
       if (child.start < at) continue
       code += source.slice(at, child.start) + valueOf(child)
@@ -75,8 +121,13 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
       return `${operand(left)} ${operator} ${operand(right)}`
     }
     const [subject, other] = left.type === "Literal" ? [right, left] : [left, right]
-    const site = isText(other) || !operator.startsWith("!") ? [runtime.site(textOf(subject), textOf(other))] : []
-    const isEqual = call("equals", readingsOf(subject), readingsOf(other), String(operator.length === 2), ...site)
+    const site = runtime.site(textOf(subject), textOf(other))
+    const comparison: Comparison = {
+      isLoose: operator.length === 2,
+      needsMatch: isText(other) || !operator.startsWith("!"),
+      spellsFields: [left, right].some((side) => side.type === "ObjectExpression" && side.properties.length > 1),
+    }
+    const isEqual = call("compare", readingsOf(subject), readingsOf(other), site, JSON.stringify(comparison))
     return operator.startsWith("!") ? `!${isEqual}` : isEqual
   }
 
@@ -157,14 +208,12 @@ export const rewritten = (text: string, runtime: ConditionRuntime): string => {
         throw new Unsupported(`${textOf(node)} cannot be destructured here; read each field with a dot`)
       case "SwitchStatement":
         throw new Unsupported(`switch ${BY_IDENTITY}`)
-      case "AssignmentExpression":
-        if (node.left.type === "MemberExpression") throw new SyntaxError("= assigns a value; write === to compare")
-        return around(node)
       default:
         return around(node)
     }
   }
 
   const [statement] = parse(source, { ecmaVersion: "latest" }).body
+  rejectAssignments(statement)
   return tested((statement as ExpressionStatement).expression)
 }

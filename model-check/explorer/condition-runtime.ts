@@ -12,7 +12,9 @@ import type { AnyState } from "../../src/model/actions/action.ts"
 import { isView } from "../../src/model/values/collection-view.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
 import { isObject, isPlain } from "../../src/model/values/plain.ts"
+import { partOf } from "../../src/system/part.ts"
 import { showValue } from "../report/text/value.ts"
+import type { Expressions } from "../suite-definition/expressions.ts"
 import type { ShownProcess } from "./shown-processes.ts"
 
 /** The values that the tables show for an expression, with the model's own first. A missing field has none. */
@@ -46,6 +48,23 @@ interface Unmatched {
   readonly seen: ReadonlyArray<string>
 }
 
+/** What the text of a comparison says about it. */
+export interface Comparison {
+  /** Whether the operator is `==` or `!=`, for which a missing field equals `null`. */
+  readonly isLoose: boolean
+  /** Whether it is worth telling that the operands were never equal. */
+  readonly needsMatch: boolean
+  /** Whether an operand lists the fields of a record, so that the user means more than its tag. */
+  readonly spellsFields: boolean
+}
+
+/** Two records that a table shows by the same tag, but that counted as different. */
+interface SameTag {
+  readonly tag: string
+  /** The code of the two, if an operator has compared them, rather than a method or a set. */
+  readonly operands?: readonly [string, string] | undefined
+}
+
 /** The number of values that are remembered for each comparison. */
 const MAX_SEEN = 6
 
@@ -59,8 +78,6 @@ const TESTS_ITEMS = /^(?:some|every|filter|find\w*)$/
 class Row {
   readonly name: string
   readonly process: ShownProcess
-  /** Its local state, when the condition last received it. */
-  local: unknown
   constructor(name: string, process: ShownProcess) {
     this.name = name
     this.process = process
@@ -76,17 +93,26 @@ const isSet = (value: unknown): value is Iterable<unknown> => isObject(value) &&
 const tagOf = (value: unknown): string | undefined =>
   isRecord(value) && Object.hasOwn(value, "_tag") ? String(value["_tag"]) : undefined
 
-/** The checker's audits reorder the fields of records, which would give one record several texts. */
-const withSortedFields = (value: unknown): unknown => {
-  if (isSet(value)) return new Set(Array.from(value, withSortedFields))
-  if (Array.isArray(value)) return value.map(withSortedFields)
-  if (!isRecord(value)) return value
-  return Object.fromEntries(Object.keys(value).toSorted().map((key) => [key, withSortedFields(value[key])]))
+/** The tag that two values share. No table shows an envelope or a timer by its tag, so those do not count. */
+const sharedTag = ([one]: Readings, [other]: Readings): string | undefined => {
+  const tag = tagOf(one)
+  return tag !== undefined && tag === tagOf(other) && partOf(one) === undefined ? tag : undefined
 }
+
+/** A copy of a value that can be printed: it has plain sets, and records with their keys in the given order. */
+const printable = (value: unknown, keysOf: (record: object) => ReadonlyArray<string> = Object.keys): unknown => {
+  const copy = (part: unknown): unknown => printable(part, keysOf)
+  if (isSet(value)) return new Set(Array.from(value, copy))
+  if (Array.isArray(value)) return value.map(copy)
+  return isRecord(value) ? Object.fromEntries(keysOf(value).map((key) => [key, copy(value[key])])) : value
+}
+
+/** The checker's audits reorder the fields of records, which would give one record several texts. */
+const withSortedFields = (value: unknown): unknown => printable(value, (record) => Object.keys(record).toSorted())
 
 /** The text of a value. That of a tagged record is its tag, since its other fields vary. */
 const labelOf = (value: unknown): string =>
-  typeof value === "string" ? value : tagOf(value) ?? showValue(isSet(value) ? new Set(value) : value)
+  typeof value === "string" ? value : tagOf(value) ?? showValue(printable(value))
 
 /** A set of the state is searched as a list, except by its own methods, which take a value. */
 const isReadAsList = (receiver: unknown, method: string, argument: unknown): receiver is Iterable<unknown> =>
@@ -95,7 +121,7 @@ const isReadAsList = (receiver: unknown, method: string, argument: unknown): rec
 /** A summary writes the tag `Leader` as `leader`. */
 const isShownAs = (value: unknown, text: unknown): boolean =>
   typeof text === "string" && typeof value !== "string" && !isSet(value) &&
-  (tagOf(value)?.toLowerCase() === text.toLowerCase() || showValue(value) === text)
+  (tagOf(value)?.toLowerCase() === text.toLowerCase() || showValue(printable(value)) === text)
 
 /** The value of a field, in a list that is empty if there is no such field. */
 const fieldOf = (parent: any, key: PropertyKey): Readings => {
@@ -115,10 +141,15 @@ const truthOf = (value: unknown, subject: string): unknown => {
 export class ConditionRuntime {
   /** The state in which the condition is being evaluated. */
   #state: AnyState = {}
+  /** The names of the tables that the state has besides its variables, as in `s["inventory.server"]`. */
+  #shown: Expressions = {}
   /** The readings of a `null` that the condition passes around in this state, and that a table shows as a text. */
   #null: Readings = [null]
   readonly #rows: ReadonlyMap<string, Row>
+  /** The value that the condition last received for a process or a name of the tables, and its readings. */
+  readonly #bound = new Map<string, { readonly value: unknown; readonly readings: Readings }>()
   readonly #sites: Array<Site> = []
+  #sameTag: SameTag | undefined
   /** The readings of the objects that the condition passes around, as in `[p1, p2].every((p) => …)`. */
   readonly #readings = new WeakMap<object, Readings>()
 
@@ -132,24 +163,30 @@ export class ConditionRuntime {
   }
 
   /** Starts an evaluation of the condition. */
-  enter(state: AnyState): void {
+  enter(state: AnyState, shown: Expressions): void {
+    this.#shown = shown
     this.#state = state
     this.#null = [null]
   }
 
   /** The value of a process's name. A party of a model without processes has no local state. */
   process(name: string, local: unknown = {}): unknown {
-    const row = this.#rows.get(name)!
-    row.local = local
-    return this.value([local, row])
+    return this.bind(name, [local, this.#rows.get(name)])
   }
 
-  /** @param name - the identifier that has this value. A process whose state is no object is known only by that. */
+  /** The value of a name that has several readings. */
+  bind(name: string, readings: Readings): unknown {
+    const value = this.value(readings)
+    this.#bound.set(name, { value, readings })
+    return value
+  }
+
+  /** @param name - the identifier that has this value. The readings of a primitive are known only by that. */
   readings(value: unknown, name = ""): Readings {
+    const bound = this.#bound.get(name)
+    if (bound !== undefined && Object.is(value, bound.value)) return bound.readings
     if (value === null) return this.#null
-    const known = isObject(value) ? this.#readings.get(value) : undefined
-    const row = this.#rows.get(name)
-    return known ?? (row !== undefined && Object.is(value, row.local) ? [value, row] : [value])
+    return (isObject(value) ? this.#readings.get(value) : undefined) ?? [value]
   }
 
   /** The first reading. A record or a list is copied, so that the copy can stand for the others too. */
@@ -167,6 +204,9 @@ export class ConditionRuntime {
   field(parent: Readings, given: unknown, at: number): Readings {
     if (parent.length === 0) return []
     const key = this.#nameOf(given) as PropertyKey
+    if (parent[0] === this.#state && Object.hasOwn(this.#shown, key)) {
+      return this.readings(this.#shown[String(key)](this.#state), String(key))
+    }
     const row = parent.find((reading) => this.#isRow(reading))
     // Of the other readings, only a list has parts that a table shows.
     const own = () => parent.filter((one, at) => at === 0 || Array.isArray(one)).flatMap((one) => fieldOf(one, key))
@@ -182,7 +222,7 @@ export class ConditionRuntime {
     return values.flatMap((value) => value === null ? [null] : this.readings(value))
   }
 
-  /** Calls a method on the first reading that has it. Methods that look for a member compare as {@link equals} does. */
+  /** Calls a method on the first reading that has it. Methods that look for a member compare as `===` does. */
   invoke(receiver: Readings, method: string, args: ReadonlyArray<Readings>, at: number): unknown {
     if (receiver.length === 0) return undefined
     const [site, [own], [sought = []]] = [this.#sites[at], receiver, args]
@@ -205,7 +245,7 @@ export class ConditionRuntime {
       const subject = `an item of ${site.text}, or the callback's result,`
       return target[method as "some"]((...item) => truthOf(check(...item), subject))
     }
-    const isSought = (item: unknown): boolean => this.equals(this.readings(item), sought)
+    const isSought = (item: unknown): boolean => this.#matches(this.readings(item), sought)
     // A set of the state compares by value, and rejects a member that it can never have.
     if (method === "has" && isView(target)) return target.has(this.#nameOf(this.value(sought)))
     if (args.length === 1 && (Array.isArray(target) || isSet(target))) {
@@ -221,17 +261,18 @@ export class ConditionRuntime {
   }
 
   /**
-   * Whether two expressions have a reading in common.
+   * The operators `===` and `==`.
    *
-   * @param isLoose - whether the operator is `==`, for which a missing field equals `null`.
-   * @param at - the site of the first operand, if a mismatch needs an explanation.
+   * @param at - the site of the first operand.
    */
-  equals(one: Readings, other: Readings, isLoose = false, at?: number): boolean {
-    const [lefts, rights] = [one, other].map((side) => side.length === 0 ? [undefined] : side)
+  compare(one: Readings, other: Readings, at: number, { isLoose, needsMatch, spellsFields }: Comparison): boolean {
+    const site = this.#sites[at]
     const isNothing = (side: Readings): boolean => (side[0] ?? null) === null
     const isEqual = (isLoose && isNothing(one) && isNothing(other)) ||
-      lefts.some((left) => rights.some((right) => this.#isAlike(left, right)))
-    if (at !== undefined) this.#record(this.#sites[at], one, `is never ${this.#sites[at].wanted}`, isEqual)
+      (spellsFields ? this.#overlap(one, other) : this.#matches(one, other, site))
+    // Equal tags have an explanation of their own, which "is never" would seem to contradict.
+    const isExplained = !spellsFields && sharedTag(one, other) !== undefined
+    if (needsMatch) this.#record(site, one, `is never ${site.wanted}`, isEqual || isExplained)
     return isEqual
   }
 
@@ -286,7 +327,8 @@ export class ConditionRuntime {
   /** A `new Set` without equal members. */
   set(items: Iterable<unknown> = []): ReadonlySet<unknown> {
     const all = [...items]
-    return new Set(all.filter((item, at) => !all.slice(0, at).some((other) => this.#isEqual(item, other))))
+    const isSame = (one: unknown, other: unknown): boolean => this.#matches(this.readings(one), this.readings(other))
+    return new Set(all.filter((item, at) => !all.slice(0, at).some((other) => isSame(item, other))))
   }
 
   /** @param parameters - for each parameter that is taken apart, the sites of its fields. */
@@ -304,6 +346,11 @@ export class ConditionRuntime {
     return this.#sites.flatMap(({ text, unmatched }) =>
       isObject(unmatched) ? [{ never: `${text} ${unmatched.never}`, seen: [...unmatched.seen] }] : []
     )
+  }
+
+  /** The first two records that had the same tag, but counted as different. */
+  get sameTag(): SameTag | undefined {
+    return this.#sameTag
   }
 
   /** Whether some field or item has been missing in every state in which it has been read. */
@@ -346,8 +393,22 @@ export class ConditionRuntime {
     return this.readings(value).find((reading) => this.#isRow(reading))?.name ?? value
   }
 
+  /** Compares two operands of the condition, and remembers if only their tags are equal. */
+  #matches(one: Readings, other: Readings, site?: Site): boolean {
+    if (this.#overlap(one, other)) return true
+    const tag = sharedTag(one, other)
+    if (tag !== undefined) this.#sameTag ??= { tag, operands: site && [site.text, site.wanted] }
+    return false
+  }
+
+  /** Whether two expressions have a reading in common. */
+  #overlap(one: Readings, other: Readings): boolean {
+    const [lefts, rights] = [one, other].map((side) => side.length === 0 ? [undefined] : side)
+    return lefts.some((left) => rights.some((right) => this.#isAlike(left, right)))
+  }
+
   #isEqual(one: unknown, other: unknown): boolean {
-    return this.equals(this.readings(one), this.readings(other))
+    return this.#overlap(this.readings(one), this.readings(other))
   }
 
   /** Whether two readings are the same value, or one is the text of the other. */
@@ -369,6 +430,7 @@ export class ConditionRuntime {
       return keys.length === Object.keys(other).length &&
         keys.every((key) => Object.hasOwn(other, key) && this.#isEqual(one[key], other[key]))
     }
-    return isShownAs(one, other) || isShownAs(other, one) || isSameValue(one, other)
+    if (typeof one === "string" || typeof other === "string") return isShownAs(one, other) || isShownAs(other, one)
+    return isSameValue(one, other)
   }
 }

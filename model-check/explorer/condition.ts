@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { Struct } from "effect"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import type { PlainState } from "../../src/model/trace.ts"
@@ -11,9 +12,9 @@ import { evaluator } from "../engine/step/evaluator.ts"
 import type { Narration } from "../report/diagram/space-time.ts"
 import { showValue } from "../report/text/value.ts"
 import type { Expressions } from "../suite-definition/expressions.ts"
-import { rewritten, RUNTIME, Unsupported } from "./condition-rewriter.ts"
+import { ASSIGNS, rewritten, RUNTIME, Unsupported } from "./condition-rewriter.ts"
 import { ConditionRuntime } from "./condition-runtime.ts"
-import { shownProcesses } from "./shown-processes.ts"
+import { type ShownNames, shownNames, shownProcesses } from "./shown-processes.ts"
 
 /** The text is not a valid condition. The message is shown to the user. */
 class InvalidCondition extends Error {}
@@ -21,19 +22,28 @@ class InvalidCondition extends Error {}
 /** Matches identifiers, including property names. A false match only costs an unnecessary read. */
 const NAMES = /[\p{L}_$][\p{L}\p{N}_$]*/gu
 
-/** The names in scope for a condition: suite expressions, variables, and the local states of processes. */
-const namesInScope = (
+/** The names that the tables show besides the variables: processes, labels and columns. */
+const tableNames = (
   model: AnyModel,
-  show: Expressions,
   parties: ReadonlyArray<string>,
+  shown: ShownNames,
   runtime: ConditionRuntime,
 ): Expressions => ({
-  ...Object.fromEntries(parties.map((name) => [
-    name,
-    (s: AnyState) => runtime.process(name, model.processes?.includes(name) ? s["state"][name] : undefined),
-  ])),
+  ...Object.fromEntries(
+    parties.filter((name) => !Object.hasOwn(model.variables, name)).map((name) => [
+      name,
+      (s: AnyState) => runtime.process(name, model.processes?.includes(name) ? s["state"][name] : undefined),
+    ]),
+  ),
+  ...Object.fromEntries(Array.from(shown, ([name, read]) => [name, (s: AnyState) => runtime.bind(name, read(s))])),
+})
+
+/** The names in scope for a condition. A column comes last, since its readings include those of its namesakes. */
+const namesInScope = (model: AnyModel, show: Expressions, tables: Expressions, shown: ShownNames): Expressions => ({
+  ...tables,
   ...Object.fromEntries(Object.keys(model.variables).map((name) => [name, (s: AnyState) => s[name]])),
   ...show,
+  ...Struct.pick(tables, [...shown.keys()]),
 })
 
 /** Suggests what an unknown name may have meant. */
@@ -45,13 +55,31 @@ const alternatives = (unknown: string, known: ReadonlyArray<string>, last = ""):
 
 const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error)
 
-/** Whether a name is a valid JavaScript parameter name, unlike `new`, for example. */
-const isParameterName = (name: string): boolean => {
+/** Whether this is the source of a valid function. */
+const compiles = (...source: ReadonlyArray<string>): boolean => {
   try {
-    return typeof new Function(name, "\"use strict\"") === "function"
+    return typeof new Function(...source) === "function"
   } catch {
     return false
   }
+}
+
+/** Whether a condition can write a name as it is, unlike `new` or `last vote`. */
+export const isIdentifier = (name: string): boolean => name.match(NAMES)?.[0] === name && compiles(name, `"use strict"`)
+
+/** The body of a function that returns an expression, which may end in a comment. */
+const returning = (code: string): string => `"use strict"; return (${code}\n)`
+
+/** Matches a `=` that is not part of another operator. */
+const LONE_EQUALS = /(?<![=!<>])=(?![=>])/g
+
+const needsQuotes = (name: string): string => `${name} is not a JavaScript name; write s[${JSON.stringify(name)}]`
+
+/** Explains a syntax error. JavaScript's message does not help with `a && b = 1`, or a name of several words. */
+const syntaxError = (text: string, message: string, names: ReadonlyArray<string>): string => {
+  if (compiles(returning(text.replaceAll(LONE_EQUALS, "===")))) return ASSIGNS
+  const name = names.find((name) => !isIdentifier(name) && compiles(returning(text.replaceAll(name, "s"))))
+  return name === undefined ? `not a JavaScript expression: ${message}` : needsQuotes(name)
 }
 
 /** A compiled condition. */
@@ -62,6 +90,8 @@ export interface Condition {
    * optional field or that of another variant does.
    */
   readonly unknownField: () => string | undefined
+  /** Says that two records counted as different, although a table shows the same tag for both. */
+  readonly sameTag: () => string | undefined
   /** A sentence for each comparison that has never matched: the tables may write its value differently. */
   readonly unmatched: () => ReadonlyArray<string>
 }
@@ -81,29 +111,29 @@ export const condition = (
   here: PlainState,
 ): Condition => {
   const processes = shownProcesses(model, narration, here)
+  const shown = shownNames(model, show, narration, processes.size > 0)
   const runtime = new ConditionRuntime(processes)
-  const names = namesInScope(model, show, [...processes.keys()], runtime)
+  const tables = tableNames(model, [...processes.keys()], shown, runtime)
+  const names = namesInScope(model, show, tables, shown)
   const words = new Set(text.match(NAMES))
-  const used = Object.entries(names).filter(([name]) => words.has(name) && isParameterName(name))
+  const used = Object.entries<Expressions[string]>({ s: (s) => s, ...names })
+    .filter(([name]) => words.has(name) && isIdentifier(name))
   const compiled = ((): Function => {
     try {
       // The text is checked as it was typed, so that a syntax error does not quote the rewritten code.
-      void new Function(`"use strict"; return (${text}\n)`)
-      return new Function(
-        ...used.map(([name]) => name),
-        "s",
-        RUNTIME,
-        `"use strict"; return ${rewritten(text, runtime)}`,
-      )
+      void new Function(returning(text))
+      return new Function(...used.map(([name]) => name), RUNTIME, returning(rewritten(text, runtime)))
     } catch (error) {
       const message = messageOf(error)
-      throw new InvalidCondition(error instanceof Unsupported ? message : `not a JavaScript expression: ${message}`)
+      throw new InvalidCondition(
+        error instanceof Unsupported ? message : syntaxError(text, message, Object.keys(names)),
+      )
     }
   })()
   const of = (s: AnyState): unknown => {
-    runtime.enter(s)
+    runtime.enter(s, tables)
     try {
-      return compiled(...used.map(([, read]) => read(s)), s, runtime)
+      return compiled(...used.map(([, read]) => read(s)), runtime)
     } catch (error) {
       // The JavaScript engine quotes the rewritten code when it cannot call or iterate a value.
       if (!messageOf(error).includes(RUNTIME)) throw error
@@ -115,6 +145,14 @@ export const condition = (
   const unknownField = (): string | undefined => {
     const { missing } = runtime
     return missing && `no searched state has the field ${missing.path}${alternatives(missing.name, missing.others)}`
+  }
+  const sameTag = (): string | undefined => {
+    if (runtime.sameTag === undefined) return undefined
+    const { operands, tag } = runtime.sameTag
+    const subject = operands?.join(" and ") ?? "two records"
+    const tags = operands?.map((operand) => `${operand}._tag`).join(" with ") ?? "their ._tag"
+    return `${subject} counted as different in a state where both were ${tag}, since their other fields differed; ` +
+      `to ignore those, compare ${tags}.`
   }
   const unmatched = (): ReadonlyArray<string> =>
     // The other operand of an `&&` may have hidden some values.
@@ -128,6 +166,10 @@ export const condition = (
       return typeof value === "boolean" ? value : showValue(value)
     })
   } catch (error) {
+    // A process such as `inventory.server` reads as a field of something else.
+    const unquoted = text.replaceAll(/(["'`]).*?\1/g, "")
+    const dotted = Object.keys(tables).find((name) => name.includes(".") && unquoted.includes(name))
+    if (dotted !== undefined) throw new InvalidCondition(needsQuotes(dotted))
     const [, unknown] = /(\S+) is not defined/.exec(messageOf(error)) ?? []
     throw new InvalidCondition(
       unknown === undefined
@@ -135,7 +177,7 @@ export const condition = (
         : `unknown name ${unknown}${alternatives(unknown, Object.keys(names), `, or the text "${unknown}"`)}`,
     )
   }
-  if (typeof tried === "boolean") return { holds: (s) => Boolean(of(s)), unknownField, unmatched }
+  if (typeof tried === "boolean") return { holds: (s) => Boolean(of(s)), sameTag, unknownField, unmatched }
   throw new InvalidCondition(
     unknownField() ??
       `the expression evaluates to ${String(tried)}, not to a boolean; compare it, as in ${text.trim()} === …`,

@@ -5,6 +5,7 @@
  */
 import { Cause, Effect, Schema } from "effect"
 import type { Explorer, PathSearchResult, Scene } from "./explorer.ts"
+import { CANCELLED, HEARTBEAT_MILLISECONDS, type WorkerResponse } from "./model-host.ts"
 
 /** A request for the scene at the end of a path or, with `wanted`, for the shortest path to a goal. */
 const ExplorerRequest = Schema.Struct({
@@ -23,17 +24,6 @@ export interface SendRequest {
   (request: Required<ExplorerRequest>): Promise<PathSearchResult>
 }
 
-/** A message from the worker that holds the model. Any number of `progress` messages precede the final response. */
-export interface WorkerResponse {
-  /** The number of the request. */
-  readonly number: number
-  readonly progress?: string
-  readonly answer?: unknown
-  readonly error?: string
-}
-
-const CANCELLED = "The search was cancelled by a later action."
-
 /**
  * Makes the function with which a worker responds to its requests. A new request cancels the previous one.
  *
@@ -50,7 +40,8 @@ export const responder = (post: (response: WorkerResponse) => void, describe: (e
       onSuccess: (answer): WorkerResponse => signal.aborted ? { number, error: CANCELLED } : { number, answer },
       onFailure: (cause): WorkerResponse => ({ number, error: describe(Cause.squash(cause)) }),
     })
-    void Effect.runPromise(response).then(post)
+    const heartbeat = setInterval(() => post({ number, isHeartbeat: true }), HEARTBEAT_MILLISECONDS)
+    void Effect.runPromise(response).finally(() => clearInterval(heartbeat)).then(post)
   }
 }
 

@@ -9,6 +9,8 @@ import type { PlainState } from "../../src/model/trace.ts"
 import { slots } from "../../src/model/variables/slot.ts"
 import { pathInState } from "../engine/state/layout.ts"
 import { cellText, type Narration } from "../report/diagram/space-time.ts"
+import { variableLabel } from "../report/trace/trace.ts"
+import type { Expressions } from "../suite-definition/expressions.ts"
 
 /** A process or another party with a row in the summary. Its fields come from several tables. */
 export interface ShownProcess {
@@ -17,6 +19,12 @@ export interface ShownProcess {
   /** The values that the tables show under a name, with the model's own first. There are none if the name is unknown. */
   readonly values: (s: AnyState, field: string) => ReadonlyArray<unknown>
 }
+
+/**
+ * The names that the tables show for the state as a whole, and that mean more than a variable. Each has its values,
+ * with the model's own first.
+ */
+export type ShownNames = ReadonlyMap<string, (s: AnyState) => ReadonlyArray<unknown>>
 
 /** The form of a state that a page's functions expect. It reads a variable only on demand, so that calls are memoised. */
 const lazyPlainState = (model: AnyModel): (s: AnyState) => PlainState => {
@@ -45,6 +53,8 @@ const cellValue = (cell: string | ReadonlyArray<string>): unknown => {
   return /^-?\d+$/.test(value) ? Number(value) : value
 }
 
+const cellValues = (cell: string | ReadonlyArray<string>): ReadonlyArray<unknown> => [cellValue(cell), cellText(cell)]
+
 const isRecord = (value: unknown): value is PlainState =>
   typeof value === "object" && value !== null && !Array.isArray(value)
 
@@ -69,10 +79,37 @@ export const shownProcesses = (
         return [
           ...own,
           ...variables.includes(field) ? [s[field][name]] : [],
-          ...cell === undefined ? [] : [cellValue(cell), cellText(cell)],
+          ...cell === undefined ? [] : cellValues(cell),
         ]
       },
     }
   }
   return new Map([...processes, ...parties?.names(here) ?? []].map((name) => [name, shown(name)]))
+}
+
+/**
+ * The variables that are shown under a label, and the columns of a summary that has no row per process.
+ *
+ * @param hasRows - whether the model has processes or parties, to which the columns then belong.
+ */
+export const shownNames = (
+  model: AnyModel,
+  show: Expressions,
+  { state: summary = {} }: Narration,
+  hasRows: boolean,
+): ShownNames => {
+  const plainOf = lazyPlainState(model)
+  const names = new Map<string, (s: AnyState) => ReadonlyArray<unknown>>()
+  for (const variable of Object.keys(model.variables)) {
+    const label = variableLabel(model, variable)
+    if (label !== variable) names.set(label, (s) => [s[variable]])
+  }
+  for (const [column, cellIn] of hasRows ? [] : Object.entries(summary)) {
+    names.set(column, (s) => [
+      ...Object.hasOwn(show, column) ? [show[column](s)] : [],
+      ...Object.hasOwn(model.variables, column) ? [s[column]] : [],
+      ...cellValues(cellIn(plainOf(s), "")),
+    ])
+  }
+  return names
 }

@@ -7,7 +7,7 @@ import type { AnyModel } from "../../src/model/model.ts"
 import type { PlainState } from "../../src/model/trace.ts"
 import { showValue } from "../report/text/value.ts"
 import { isHistory } from "../report/trace/history-text.ts"
-import { at, shownSlots, stateEntries } from "../report/trace/trace.ts"
+import { at, shownSlots, stateEntries, variableLabel } from "../report/trace/trace.ts"
 
 /** A value as text, and whether the last step changed it. */
 export interface Cell {
@@ -59,7 +59,7 @@ const fieldEntries = (process: string, name: string, value: unknown): ReadonlyAr
 }
 
 const entriesOf = (model: AnyModel, state: PlainState): ReadonlyArray<Entry> => {
-  const slots = new Map(shownSlots(model, state).map((slot) => [slot.name, slot]))
+  const slots = new Map(shownSlots(model, state).map((slot) => [variableLabel(model, slot.name), slot]))
   return stateEntries(model, state).flatMap(([name, text]): ReadonlyArray<Entry> => {
     const { kind, path = [] } = slots.get(name) ?? {}
     const [variable, key] = path

@@ -53,6 +53,7 @@ main > header, #transport, #setup, #find { display: flex; flex-wrap: wrap; gap: 
 #story { margin: .25rem 0 0; max-width: 60rem }
 #find { margin-top: .75rem }
 #condition { flex: 1 1 14rem; min-width: 0; font-family: ui-monospace, monospace; font-size: .9rem }
+#notices { scroll-margin-top: 1rem }
 #notices p {
   margin: .75rem 0 0; padding: .5rem .75rem; border-left: 4px solid; background: var(--stone);
   overflow-wrap: anywhere; white-space: pre-wrap;

@@ -130,7 +130,7 @@ type HistoryVariables = {
  * | `left` | the remaining budget of each fault and of `wrongSuspicions`: a number or `"unbounded"`. A group's `total` is under a key like `"crashStop of s1, s2"` |
  * | `leftOf` | the same by process, for the four process faults |
  * | `network` | on `unordered`: the messages in flight, `{ _tag: "Envelope", from, to, message }`, as a bag, or a set if duplication is unbounded. With a `delay` each has an `age`, at most `max` |
- * | `yet to arrive` | with unbounded duplication on `unordered`: the messages that must still arrive |
+ * | `yet to arrive` | with unbounded duplication on `unordered`: the messages that must still arrive, which is its label in reports. Any other message in `network` may arrive too |
  * | `channels` | on `fifo` and `connections`: the queue of each `"from → to"`. With a `delay` its items are `{ _tag: "Aged", message, age }` |
  * | `broken` | on `connections`: the ends that have not noticed a break, `{ _tag: "Channel", from, to }`, where `from` owns the end |
  * | `unforced` | with unforced fields: the writes that a crash may lose, `{ _tag: "Unforced", process, before }`, for processes that can recover |

@@ -52,9 +52,12 @@ describe.each(pages)("model-check/suites/%s.page.ts", (_, page, rows) => {
   })
 
   it("refers only to existing configurations", () => {
-    const mentioned = [...Object.keys(page.configurations), ...page.good === undefined ? [] : [page.good.configuration]]
+    const mentioned = [
+      ...Object.keys(page.configurations),
+      ...[page.good, page.explorer].flatMap((run) => run?.configuration ?? []),
+    ]
     const unknown = mentioned.filter((name) => !rows.some((row) => row.name === name))
-    expect(unknown, "rename or remove these under `configurations` and `good`").toEqual([])
+    expect(unknown, "rename or remove these under `configurations`, `good` and `explorer`").toEqual([])
   })
 
   it("describes the scenario of each passing configuration", () => {

@@ -45,3 +45,8 @@ export const showNotices = (...notices: ReadonlyArray<Notice>): void =>
       element("p", { class: look }, text, ...(detail === undefined ? [] : [element("small", {}, detail)]))
     ),
   )
+
+/** Scrolls the notices into view, and with them the trace below. If they do not all fit, the last one is shown. */
+export const revealNotices = (): void => {
+  for (const shown of [part("notices"), part("notices").lastElementChild]) shown?.scrollIntoView({ block: "nearest" })
+}

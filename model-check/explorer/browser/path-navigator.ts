@@ -1,6 +1,7 @@
 /**
  * The user's position: the current path, and the undone steps that can be redone. The path is also the URL's fragment,
- * so that it survives a reload and the browser's history retraces it.
+ * and the undone steps are the state of its history entry. So both survive a reload, and the browser's history retraces
+ * them, while a link has only the path.
  *
  * @module
  */
@@ -8,7 +9,7 @@ import type { ExplorerPath } from "../../report/trace/explorer-path.ts"
 import type { Scene, SearchGoal, StartingPoint } from "../explorer.ts"
 import type { SendRequest } from "../request.ts"
 import { history, location } from "./dom.ts"
-import { type Notice, noticesOf, showNotices } from "./notices.ts"
+import { type Notice, noticesOf, revealNotices, showNotices } from "./notices.ts"
 
 /** Milliseconds without a response before a notice is shown. */
 const SLOW_RESPONSE_MILLISECONDS = 5_000
@@ -22,6 +23,8 @@ const APPENDED = /[?&]\w+=[^/]*$/
 
 const pathInUrl = (): ExplorerPath =>
   location.hash.slice(1).replace(APPENDED, "").split("/").filter((name: string) => name !== "")
+
+const undoneInHistory = (): ExplorerPath => history.state?.undone ?? []
 
 /** The events of a {@link PathNavigator}. */
 interface Listeners {
@@ -53,14 +56,14 @@ export class PathNavigator {
   /** Shows the path in the URL, or else the starting point. */
   open({ ahead = [], remark, way }: StartingPoint): void {
     const hasPath = location.hash !== ""
-    if (!hasPath) history.replaceState(null, "", fragmentOf(way))
-    void this.#load(pathInUrl(), hasPath ? [] : ahead, hasPath ? undefined : remark)
+    if (!hasPath) history.replaceState({ undone: ahead }, "", fragmentOf(way))
+    void this.#load(pathInUrl(), undoneInHistory(), hasPath ? undefined : remark)
   }
 
   /** Shows the path in the URL again, after the URL or the model has changed. */
   reload(): void {
     this.#listeners.onUserAction()
-    void this.#load(pathInUrl(), [])
+    void this.#load(pathInUrl(), undoneInHistory())
   }
 
   /** Whether the scene of the position has yet to arrive. */
@@ -77,13 +80,13 @@ export class PathNavigator {
   /** Takes steps from the end of a path. */
   take(steps: ExplorerPath, from: ExplorerPath): void {
     // A name that starts with `@` selects another initial state.
-    this.#go(steps[0]?.startsWith("@") ? steps : [...from, ...steps], [])
+    void this.#go(steps[0]?.startsWith("@") ? steps : [...from, ...steps], [])
   }
 
   /** Undoes or redoes steps until the path has this length. */
   seek(length: number): void {
     const whole = [...this.path, ...this.undone]
-    if (length >= 0 && length <= whole.length) this.#go(whole.slice(0, length), whole.slice(length))
+    if (length >= 0 && length <= whole.length) void this.#go(whole.slice(0, length), whole.slice(length))
   }
 
   /** Undoes or redoes one step, after any steps that the user has already chosen. */
@@ -95,8 +98,9 @@ export class PathNavigator {
   /** Takes a step of autoplay. These steps replace each other in the browser's history. */
   play(step: string): void {
     const path = [...this.path, step]
-    history.replaceState(null, "", fragmentOf(path))
-    void this.#load(path, this.undone.slice(1))
+    const undone = this.undone.slice(1)
+    history.replaceState({ undone }, "", fragmentOf(path))
+    void this.#load(path, undone)
   }
 
   /** Moves to the nearest state that meets a goal. */
@@ -106,20 +110,22 @@ export class PathNavigator {
     this.#tell(["Searching for up to 20 seconds. Any other action cancels the search."])
     void this.#handleLatest(this.#send({ way: this.path, wanted: goal }), (found) => {
       if ("none" in found) this.#tell([found.none])
-      else if (fragmentOf(found.way) !== fragmentOf(this.path)) this.#go(found.way, [], found.remark)
-      else this.#tell([found.remark ?? "The current state already matches."])
+      else if (fragmentOf(found.way) !== fragmentOf(this.path)) {
+        void this.#go(found.way, [], found.remark).then(revealNotices)
+      } else this.#tell([found.remark ?? "The current state already matches."])
     })
   }
 
-  /** Shows messages below the notices of the scene. */
-  #tell(...messages: ReadonlyArray<Notice>): void {
-    showNotices(...this.#notices, ...messages)
+  /** Shows a message below the notices of the scene. The button that caused it may be far away, so the page scrolls. */
+  #tell(message: Notice): void {
+    showNotices(...this.#notices, message)
+    revealNotices()
   }
 
-  #go(path: ExplorerPath, undone: ExplorerPath, remark?: string): void {
+  #go(path: ExplorerPath, undone: ExplorerPath, remark?: string): Promise<void> {
     this.#listeners.onUserAction()
-    history.pushState(null, "", fragmentOf(path))
-    void this.#load(path, undone, remark)
+    history.pushState({ undone }, "", fragmentOf(path))
+    return this.#load(path, undone, remark)
   }
 
   async #load(path: ExplorerPath, undone: ExplorerPath, remark?: string): Promise<void> {
@@ -133,7 +139,7 @@ export class PathNavigator {
       // Steps that could not be replayed stay redoable, since the model may change again.
       this.undone = [...scene.lost?.steps ?? [], ...undone]
       this.#notices = [...noticesOf(scene), ...remark === undefined ? [] : [[remark, "bad"] as const]]
-      this.#tell()
+      showNotices(...this.#notices)
       this.#listeners.onMove()
       this.#listeners.onScene(scene)
     })

@@ -3,11 +3,12 @@
  *
  * @module
  */
+import { Struct } from "effect"
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 import { isAppended, raftClusterPage, tallyWithSender } from "./raft-cluster.page.ts"
 
-const { departures: _, proved: __, ...shared } = raftClusterPage
+const shared = Struct.omit(raftClusterPage, ["departures", "explorer", "proved"])
 
 /** The page of the reads of Raft. */
 export const raftReadsPage: ProtocolPage = {

@@ -43,7 +43,7 @@ const narrateRequest = (event: StepDetails): string => {
 
 /** The summary and failure scenarios of the isolation of sagas. */
 export const sagaIsolationPage: ProtocolPage = {
-  ...Struct.omit(sagaPage, ["whyItWorks", "departures", "proved", "picture"]),
+  ...Struct.omit(sagaPage, ["whyItWorks", "departures", "proved", "picture", "explorer"]),
   keywords: ["semantic lock", "saga countermeasures", "commutative updates", "reread value"],
   usedIn: "Any system with concurrent sagas. An order state such as `APPROVAL_PENDING` is a semantic lock.",
   nodes: { order: "orchestrator", cancel: "orchestrator", payment: "service", stock: "service", shipping: "service" },

@@ -16,6 +16,7 @@ import {
   named,
   names,
   record,
+  set,
   system,
   unordered,
   variables,
@@ -286,6 +287,83 @@ describe("the shortest-path search", () => {
   })
 })
 
+describe("an assignment in a condition", () => {
+  const find = (expression: string) => Effect.runPromise(new Explorer(lease(true)).find([], { expression }))
+
+  it.each([
+    `lease = "w2" && working.w1`,
+    `working.w1 && lease = "w2"`,
+    `working.w1 && (lease = "w2")`,
+    `Boolean([lease] = ["w2"])`,
+    `[lease].some((holder) => holder = "w2")`,
+    `[1].some(() => { let lease = 1; return lease > 0 }) && (lease = "w2") !== ""`,
+    "process = true",
+  ])("is rejected in %s", async (expression) => {
+    expect(await find(expression)).toEqual({ none: "= assigns a value; write === to compare" })
+  })
+
+  it.each([["working.w1 ||= true", "||="], [`(lease += "!") !== ""`, "+="], ["++working.w1 > 0", "++"]])(
+    "is rejected in %s",
+    async (expression, operator) => {
+      expect(await find(expression)).toEqual({ none: `a condition cannot change the state; remove ${operator}` })
+    },
+  )
+
+  it.each([
+    "[working.w1, working.w2].reduce((sum, is) => sum += Number(is), 0) === 1",
+    "(() => { let n; n = 0; [working.w1, working.w2].forEach((is) => is && n++); return n === 1 })()",
+  ])("may change the condition's own names in %s", async (expression) => {
+    expect(await find(expression)).toEqual({ way: ["acquire(w1)"] })
+  })
+})
+
+describe("a comparison of two records with the same tag", () => {
+  const Role = Schema.Union([Schema.TaggedStruct("Idle", {}), Schema.TaggedStruct("Leader", { term: Schema.Int })])
+  const { action, model } = variables({ a: Role, b: Role })
+  const explorer = new Explorer(model({
+    name: "two leaders",
+    initial: { a: { _tag: "Leader", term: 1 }, b: { _tag: "Idle" } },
+    actions: { elect: action(() => ({ b: { _tag: "Leader", term: 2 } })) },
+  }))
+  const find = (expression: string, from: ExplorerPath = []) => Effect.runPromise(explorer.find(from, { expression }))
+  const DIFFERENT =
+    "counted as different in a state where both were Leader, since their other fields differed; to ignore those,"
+  const NOT_FOUND = "Not found in any of the 2 states reachable from here."
+
+  it("suggests a comparison of the tags, which finds the state", async () => {
+    expect(await find("a === b"))
+      .toEqual({ none: `${NOT_FOUND} However, a and b ${DIFFERENT} compare a._tag with b._tag.` })
+    expect(await find("a._tag === b._tag")).toEqual({ way: ["elect"] })
+  })
+
+  it.each(["[a].includes(b)", "new Set([a, b]).size === 1"])("is also explained in %s", async (expression) => {
+    expect(await find(expression)).toEqual({ none: expect.stringContaining(`two records ${DIFFERENT}`) })
+  })
+
+  it("is also explained if it makes a state match", async () => {
+    expect(await find("a !== b")).toEqual({ way: [] })
+    expect(await find("a !== b", ["elect"]))
+      .toEqual({ way: ["elect"], remark: expect.stringContaining(`This state matches, but a and b ${DIFFERENT}`) })
+  })
+})
+
+describe("the example of a condition", () => {
+  it.each<[string, Parameters<typeof variables>[0], object]>([
+    [`pc[1] === "a b"`, { pc: record([1, 2], Schema.String) }, { pc: () => "a b" }],
+    [`at["eu-west"] === "1"`, { at: record(["eu-west"], Schema.String) }, { at: () => "1" }],
+    [`s["new"] === -1.5`, { new: Schema.Number }, { new: -1.5 }],
+    ["s === 0", { s: Schema.Int }, { s: 0 }],
+    ["s.hidden === 0", { hidden: Schema.Int }, { hidden: 0 }],
+    ["chosen.size === 0", { chosen: set(["a"]) }, { chosen: [] }],
+    ["log.length === 1", { log: Schema.Array(Schema.Int) }, { log: [7] }],
+  ])("is %s, and is true", async (expression, declared, initial) => {
+    const model = variables(declared).model({ name: "names", initial, actions: {} } as never)
+    const explorer = new Explorer(model, { hidden: () => "by an expression" })
+    expect(explorer.sceneAt([]).example).toBe(expression)
+    expect(await Effect.runPromise(explorer.find([], { expression }))).toEqual({ way: [] })
+  })
+})
+
 describe("a search for a value that is shown as none", () => {
   const { action, model } = variables({ vote: ["none", "a"], leader: [null, "a"] })
   const explorer = new Explorer(model({
@@ -375,7 +453,7 @@ describe("a search that names fields", () => {
     ["notes > 1", "expression notes > 1 threw: notes is a collection; use notes.length"],
     ["role._tag.x()", "expression role._tag.x() threw: role._tag.x is not a function"],
     ["[...s.role].length > 0", "expression [...s.role].length > 0 threw: s.role is not a list or a set"],
-    ["role.jobs = 1", "not a JavaScript expression: = assigns a value; write === to compare"],
+    ["role.jobs = 1", "= assigns a value; write === to compare"],
     ["2 === role.jobs", `${TESTED} role.jobs is never 2; its values include 1.`],
     ["role._tag > 0", `${TESTED} role._tag is never a number; its values include Idle, Busy.`],
     [`notes.includes("x")`, `${TESTED} notes never includes "x"; its values include [], [{text: role.x}].`],

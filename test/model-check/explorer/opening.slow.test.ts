@@ -16,12 +16,18 @@ const opened = async (name: string, other?: string, limit = {}) => {
     : { configuration: other, reaches: undefined }
   const { constants, expected, model } = suite.configurations.find(({ name }) => name === configuration)!
   const explorerOf = (model: AnyModel) =>
-    new Explorer(model, suite.show, undefined, { page: suite.page!, configuration }, sizesOf(suite, constants))
+    new Explorer(
+      model,
+      suite.show,
+      undefined,
+      suite.page && { page: suite.page, configuration },
+      sizesOf(suite, constants),
+    )
   const made = model(constants)
   const start = await Effect.runPromise(openingRun(made, expected, reaches, explorerOf, limit))
   const explorer = explorerOf(made)
   const find = (expression: string, from = start.way) => Effect.runPromise(explorer.find(from, { expression }))
-  return { ...start, explorer, find }
+  return { ...start, explorer, find, reaches }
 }
 
 /** Takes the first step that is no fault, until there is none. */
@@ -31,17 +37,28 @@ const playedOut = (explorer: Explorer, path: ExplorerPath): Scene => {
   return step === undefined ? scene : playedOut(explorer, [...path, step.name])
 }
 
-describe.each(Object.keys(CORE_PROTOCOLS))("the opening of %s", (name) => {
-  it("has a fault within two steps, and every cell of its summary can be searched for", async () => {
-    const { explorer, find, way } = await opened(name)
-    const { near, next, summary } = explorer.sceneAt(way)
-    // A balancer's model has no processes, so the failure of a server is an ordinary action.
-    expect(near.links.some(({ isFault }) => isFault) || next.some(({ name }) => name.startsWith("die("))).toBe(true)
+/** The code for a row of the summary, whose title may end in a status. */
+const rowOf = (title: string): string => {
+  const [name] = title.split(" ")
+  return name.includes(".") ? `s["${name}"]` : name || "s"
+}
+
+describe.each(suites.map(({ name }) => name))("the opening of %s", (name) => {
+  it("shows its run, and its example and every cell of its summary can be searched for", async () => {
+    // The search has more time than on the site, since the machine may be busy.
+    const { ahead, explorer, find, reaches, remark, way } = await opened(name, undefined, { maxSeconds: 600 })
+    const { error, example, lost, near, next, summary } = explorer.sceneAt(way)
+    expect([error, lost, remark]).toEqual([undefined, undefined, undefined])
+    expect(ahead !== undefined, "a run reaches the goal of the opening").toBe(reaches !== undefined)
     const cells = summary.flatMap(({ fields, title }) =>
-      fields.map(({ name, text }) => `${title.split(" ")[0]}[${JSON.stringify(name)}] === ${JSON.stringify(text)}`)
+      fields.map(({ name, text }) => `${rowOf(title)}[${JSON.stringify(name)}] === ${JSON.stringify(text)}`)
     )
     expect(cells.filter((cell) => cell.endsWith(`"?"`))).toEqual([])
-    expect(await find(cells.join(" && "))).toEqual({ way })
+    expect(await find([example, ...cells].join(" && "))).toEqual({ way })
+    if (!(name in CORE_PROTOCOLS)) return
+    // A balancer's model has no processes, so the failure of a server is an ordinary action.
+    const hasFault = near.links.some(({ isFault }) => isFault) || next.some(({ name }) => name.startsWith("die("))
+    expect(hasFault, "a core protocol opens within two steps of a fault").toBe(true)
   })
 })
 
@@ -101,6 +118,34 @@ describe("a search by the names of the tables", () => {
   it("compares records by value", async () => {
     const { find, way } = await opened("replication/raft-cluster")
     expect(await find("s2.role === s3.role && new Set([s1.role, s2.role, s3.role]).size === 2")).toEqual({ way })
+  })
+
+  it("knows the summary's columns in a model without processes, beside a variable of the same name", async () => {
+    const { explorer, find } = await opened("replication/raft-elections")
+    const found = await find(`leads === "s1"`)
+    expect(explorer.sceneAt("way" in found ? found.way : []).summary[0].fields[0].text).toBe("s1")
+    expect(await find("leads.s1")).toEqual(found)
+
+    const raft = await opened("replication/raft", "3-terms")
+    const elected = await raft.find(`leads.startsWith("s2")`, [])
+    expect(elected).toEqual({ way: expect.arrayContaining([expect.any(String)]) })
+    expect(await raft.find(`leaders.some(({ server }) => server === "s2")`, [])).toEqual(elected)
+    expect(await raft.find(`terms in the logs === ""`))
+      .toEqual({ none: `terms in the logs is not a JavaScript name; write s["terms in the logs"]` })
+  })
+
+  it("says how to write a process whose name has a dot", async () => {
+    const { constants, model } = suites.find(({ name }) => name === "service/saga-shop")!.configurations[0]
+    expect(await Effect.runPromise(new Explorer(model(constants)).find([], { expression: "saga.stock.kept === 0" })))
+      .toEqual({ none: `saga.stock is not a JavaScript name; write s["saga.stock"]` })
+  })
+
+  it("shows the guaranteed deliveries under a label that stays true after a crash, and finds them by it", async () => {
+    const { explorer, find, way } = await opened("commit/two-phase-commit", "blocked-forever-2")
+    const stop = explorer.sceneAt([]).next.find(({ name }) => name === "stop(coordinator)")!
+    expect(stop.changes).toContain("must still arrive: - coordinator → p1: Prepare, - coordinator → p2: Prepare")
+    expect(JSON.stringify(explorer.sceneAt(way))).not.toContain("yet to arrive")
+    expect(await find(`s["must still arrive"].size === 0`, [])).toEqual({ way: [stop.name] })
   })
 
   it("searches a set of the state with a callback, and keeps the word for a null in a list", async () => {

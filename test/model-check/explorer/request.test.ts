@@ -1,6 +1,7 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
-import { responder, type WorkerResponse } from "../../../model-check/explorer/request.ts"
+import type { WorkerResponse } from "../../../model-check/explorer/model-host.ts"
+import { responder } from "../../../model-check/explorer/request.ts"
 
 it("reports a search that a later request has cancelled, instead of its partial result", async () => {
   const responses: Array<WorkerResponse> = []

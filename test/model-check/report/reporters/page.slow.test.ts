@@ -48,6 +48,14 @@ describe.concurrent("a page of results", () => {
     )
   })
 
+  it("says that a crash ends the guarantee of a delivery, which may still happen", async () => {
+    const file = join(mkdtempSync(join(tmpdir(), "touchstone-")), "results.html")
+    await touchstone("check", "two-phase-commit/blocked-forever-2", "--html", file)
+    const html = readFileSync(file, "utf8")
+    expect(html).toMatch(/must still arrive: - coordinator → p1: Prepare[^]*state\.p1\.asked: false → true/)
+    expect(html).not.toContain("yet to arrive")
+  })
+
   it("is rejected before any check if the file is not writable or --json is set", async () => {
     const nowhere = await touchstone("check", "consensus", "--html", "nowhere/at/all.html")
     expect(nowhere).toMatchObject({ status: 2, stdout: "" })
