@@ -23,8 +23,8 @@ export const noticesOf = (
   if (release !== undefined) {
     notices.push([`This path needs the settings of Touchstone ${release}, so it is shown with them.`])
   }
-  for (const { meaning, name, reason, verdict } of claims) {
-    const violated = `${name}${meaning ? ` (${meaning})` : ""}`
+  for (const { mark, meaning, name, reason, verdict } of claims) {
+    const violated = `${mark ? `the ${mark} ` : ""}${name}${meaning ? ` (${meaning})` : ""}`
     const earlier = violations.find(({ property }) => property === name)
     if (verdict === "false") notices.push([`Violated: ${violated}`, "bad", reason])
     else if (earlier !== undefined) notices.push([`Violated at step ${earlier.step}: ${violated}`, "bad"])

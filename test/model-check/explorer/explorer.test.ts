@@ -7,6 +7,7 @@ import { Explorer, type SearchGoal } from "../../../model-check/explorer/explore
 import type { ExplorerPath } from "../../../model-check/report/trace/explorer-path.ts"
 import { twoPhaseCommitSuite } from "../../../model-check/suites/commit/two-phase-commit.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
+import { asLemma } from "../../../spec/lemma.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import {
   type AnyModel,
@@ -631,4 +632,11 @@ describe("the explorer on random models", () => {
       reaching(45, sameCount(wanted, 1), () => sameCount(kinds, 1)),
     )
   })
+})
+
+it("marks lemmas and duties, and no guarantee", () => {
+  const safe = always(() => true)
+  const properties = { safe, supports: asLemma(safe), describes: { ...safe, isDuty: true as const } }
+  const { claims } = new Explorer({ ...lease(true), properties }).sceneAt([])
+  expect(claims.map(({ mark }) => mark)).toEqual([undefined, "lemma", "duty"])
 })
