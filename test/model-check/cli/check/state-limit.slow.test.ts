@@ -18,4 +18,12 @@ describe.concurrent("a shipped configuration whose states a bug has made infinit
   it("continues up to --max-states", async () => {
     expect(await withGrowingCursor("--max-states", "700")).toMatchObject({ status: 2, distinct: 700 })
   })
+
+  it("is summarised among others, without its full report", async () => {
+    const words = ["check", "round-robin/stable", "two-phase/3-rms"]
+    const { status, stdout } = await touchstoneWith({ NODE_OPTIONS: `--import=${hook.href}` }, ...words)
+    expect(status).toBe(2)
+    expect(stdout).toMatch(/\nViolated guarantees: none found\nOther unexpected .*round-robin\/stable\n.*max-states/)
+    expect(stdout).not.toContain("NOT AS EXPECTED")
+  })
 })
