@@ -19,11 +19,13 @@ import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
 import type { Exploration } from "../engine/explore/exploration.ts"
 import { overallVerdict } from "../engine/explore/findings.ts"
 import type { Faults } from "../engine/explore/minimal-faults.ts"
+import { inMemory, type Stores } from "../engine/explore/parts.ts"
 import { withProperties } from "../engine/explore/safety-model.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { Search } from "../engine/explore/search.ts"
 import { LimitReached } from "../engine/memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../engine/report.ts"
+import { PagedFrontier } from "../engine/state/frontier.ts"
 import { splitTables, type Tables } from "../engine/tables/parts.ts"
 import { SplitModel } from "../engine/tables/split-model.ts"
 import { Witness } from "../engine/tables/witness.ts"
@@ -33,6 +35,7 @@ import {
   TABLE_CALLS_PER_STATE,
   TABLE_FORECAST,
   TABLE_MAX_HEAD_START,
+  TABLE_PAGE,
   TABLE_SAVING,
   TABLE_TRIAL_SHARE,
   TABLE_VALUES_PER_STATE,
@@ -52,6 +55,8 @@ export interface OrdinarySearch extends Search {
 const TURN_GROWTH = 1.125
 /** A queued state is expected to lead to this many further states. */
 const STATES_PER_QUEUED = 6
+
+const SMALL_PAGES: Stores = { ...inMemory, frontier: (layout, order) => new PagedFrontier(layout, order, TABLE_PAGE) }
 
 const expandedBy = ({ distinct, queue }: Progress): number => distinct - queue
 
@@ -219,7 +224,7 @@ export class TableSearch implements Search {
     const start = this.#ordinary.progress()
     const model = new SplitModel(this.#model, tables, exploration.initial.plain)
     const memory = Math.max(1, (this.#options.memory ?? Infinity) - start.memoryBytes)
-    const search = new ExplicitSearch(model.model, { ...this.#options, memory }, { slots: tables.slots })
+    const search = new ExplicitSearch(model.model, { ...this.#options, memory }, { slots: tables.slots, stores: SMALL_PAGES })
     model.calls = search.exploration.calls
     const split: Split = this.#split = { model, search, confirmed: new Map() }
     const witness = new Witness(model, exploration, search.exploration)

@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 /** The function calls of each check. A commit that raises a number says why. */
 const RECORD = {
   Sets: 11_712_686,
-  Maps: 1_743_403,
+  Maps: 1_634_489,
   classes: 3_380_563,
   processes: 1_430_584,
   clock: 2_541_083,

@@ -104,7 +104,7 @@ export const payments = (size: number): Design => {
   const Entry = Schema.Struct({ payment: Schema.String, amount: Schema.Int })
   const balance = (s: any) => s.ledger.reduce((sum: number, { amount }: any) => sum + amount, 0)
   const post = (s: any, id: string, from: string, status: string, amount: number) =>
-    s.payments.find((one: any) => one.id === id).status === from && balance(s) + amount <= 3 &&
+    s.payments.find((one: any) => one.id === id).status === from && balance(s) + amount <= 2 &&
     {
       payments: s.payments.map((one: any) => one.id === id ? { ...one, status } : one),
       ledger: [...s.ledger, { payment: id, amount }],
