@@ -224,7 +224,11 @@ export class TableSearch implements Search {
     const start = this.#ordinary.progress()
     const model = new SplitModel(this.#model, tables, exploration.initial.plain)
     const memory = Math.max(1, (this.#options.memory ?? Infinity) - start.memoryBytes)
-    const search = new ExplicitSearch(model.model, { ...this.#options, memory }, { slots: tables.slots, stores: SMALL_PAGES })
+    const search = new ExplicitSearch(
+      model.model,
+      { ...this.#options, memory },
+      { slots: tables.slots, stores: SMALL_PAGES },
+    )
     model.calls = search.exploration.calls
     const split: Split = this.#split = { model, search, confirmed: new Map() }
     const witness = new Witness(model, exploration, search.exploration)

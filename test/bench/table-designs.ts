@@ -71,7 +71,12 @@ export const saga = (size: number): Design => {
     actions: {
       bookFlight: [
         { id, ok: [true, false] },
-        (s, { id, ok }) => change(s, id, ({ flight }) => flight.status === "idle" && { flight: attempt(flight, ok) }),
+        (s, { id, ok }) =>
+          change(
+            s,
+            id,
+            ({ flight }) => flight.status === "idle" && { flight: { ...flight, status: ok ? "done" : "failed" } },
+          ),
       ],
       bookHotel: [
         { id, ok: [true, false] },

@@ -18,6 +18,7 @@ import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { THREAD_SIZES } from "../../../../model-check/engine/thresholds.ts"
 import { type AnyModel, variables } from "../../../../src/index.ts"
 import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
+import { withSplit } from "../../../support/forced-split.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { long } from "../../../support/slow.ts"
 import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
@@ -119,6 +120,10 @@ it("holds for random programs", async () => {
             ? expected
             : "IdentityDependent",
         )
+        if (search === "dfs") return
+        // A split search keeps other copies, so it may have a spurious trace where the ordinary one has none.
+        const split = withSplit(() => outcomeOf(modelOf(names, invariant), {}))
+        expect([expected, "IdentityDependent"]).toContain(split.replace(/; only a sample .*/, ""))
       },
     ),
     reaching(250, { holds: 60, violated: 10, wronglyHolds: 10, wronglyViolated: 1 }, () => seen),
