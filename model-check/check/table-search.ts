@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { Struct } from "effect"
+import { Result, Struct } from "effect"
 import { isModelError } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import type { Sample } from "../engine/explore/depth-samples.ts"
@@ -175,15 +175,15 @@ export class TableSearch implements Search {
         if (ordinary.reached < states || this.#remaining === 0) yield
       }
     }
-    const tables = this.#promisingTables()
-    if (tables !== undefined) {
-      this.#tables = tables.roots.map(({ key }) => key)
-      this.#isConfirmed = yield* this.#searchSplit(tables)
+    // A value may be valid, and yet not the plain data that its Schema suggests. Its table then stays whole.
+    this.#split = Result.getOrUndefined(Result.try(() => this.#createSplit()))
+    if (this.#split !== undefined) {
+      this.#tables = this.#split.model.tables.roots.map(({ key }) => key)
+      this.#isConfirmed = yield* this.#searchSplit(this.#split)
       if (this.#isConfirmed) return
-      this.#wastedCalls = this.#split?.search.progress().userCalls ?? 0
-      this.#split = undefined
+      this.#wastedCalls = this.#split.search.progress().userCalls
     }
-    this.#tables = undefined
+    this.#split = this.#tables = undefined
     while (!ordinary.run(this.#remaining)) yield
   }
 
@@ -214,24 +214,29 @@ export class TableSearch implements Search {
     return tables.roots.some(isVaried) ? tables : undefined
   }
 
-  /**
-   * Runs the split search page by page, and returns whether its results count.
-   *
-   * @throws a ModelError that the user's own model has shown.
-   */
-  *#searchSplit(tables: Tables): Generator<void, boolean> {
-    const { exploration } = this.#ordinary
-    const start = this.#ordinary.progress()
-    const model = new SplitModel(this.#model, tables, exploration.initial.plain)
-    const memory = Math.max(1, (this.#options.memory ?? Infinity) - start.memoryBytes)
+  #createSplit(): Split | undefined {
+    const tables = this.#promisingTables()
+    if (tables === undefined) return undefined
+    const model = new SplitModel(this.#model, tables, this.#ordinary.exploration.initial.plain)
+    const memory = Math.max(1, (this.#options.memory ?? Infinity) - this.#ordinary.progress().memoryBytes)
     const search = new ExplicitSearch(
       model.model,
       { ...this.#options, memory },
       { slots: tables.slots, stores: SMALL_PAGES },
     )
     model.calls = search.exploration.calls
-    const split: Split = this.#split = { model, search, confirmed: new Map() }
-    const witness = new Witness(model, exploration, search.exploration)
+    return { model, search, confirmed: new Map() }
+  }
+
+  /**
+   * Runs the split search page by page, and returns whether its results count.
+   *
+   * @throws a ModelError that the user's own model has shown.
+   */
+  *#searchSplit(split: Split): Generator<void, boolean> {
+    const { model, search } = split
+    const start = this.#ordinary.progress()
+    const witness = new Witness(model, this.#ordinary.exploration, search.exploration)
     for (;;) {
       let isOver: boolean
       try {
@@ -264,7 +269,7 @@ export class TableSearch implements Search {
       }
     } catch (error) {
       if (error instanceof LimitReached) this.stop("memory")
-      else if (!isModelError(error)) return false
+      else if (error !== witness.failure) return false
       else {
         this.stop("error")
         throw error

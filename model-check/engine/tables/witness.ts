@@ -31,9 +31,6 @@ import type { SplitModel } from "./split-model.ts"
 /** A state of the split model, as one value ID or count per field. Fields that were added later are missing. */
 type Numbers = Int32Array
 
-/** The split search and the ordinary search disagree about a call. */
-class Disagreement extends Error {}
-
 /** A miss of the split search stands for many calls of the ordinary one, so it gets this many random orders. */
 const SHUFFLES_PER_MISS = 2
 /** The estimated size of an entry of a table's cache, without its key, in bytes. */
@@ -68,6 +65,8 @@ const applied = (writes: Written, before: (field: number) => number): ReadonlyMa
 
 /** Audits one split search. */
 export class Witness {
+  /** The error that a call in the ordinary search has thrown, if one has. Any other error is not the model's. */
+  failure: unknown
   readonly #model: SplitModel
   readonly #ordinary: Exploration
   readonly #split: Exploration
@@ -109,7 +108,7 @@ export class Witness {
    * Audits the page that the split search has just expanded, and yields after each state that needed a call.
    *
    * @param maxDepth - the depth at which that search expands no state.
-   * @throws a ModelError of the user's model; LimitReached. Any other error is a fault of the split search.
+   * @throws {@link failure}; LimitReached; any other error if the split search cannot be trusted.
    */
   *auditPage(maxDepth = Infinity): Generator<void, void> {
     const { calls: { layout }, expandedPage } = this.#split
@@ -163,8 +162,8 @@ export class Witness {
       // The ordinary search would have tried about this many random orders in the states that this one stands for.
       auditor.order.shuffles = isSampled ? Math.ceil(INTERVAL / SHUFFLE_EVERY) : undefined
       calls.forgetLastResult(twin)
-      const result = calls.evaluate(twin, packed(layout, reader.read), 0)
-      if (!this.#agrees(call, state, reader, result)) throw new Disagreement(nameOf(call.callee))
+      const result = this.#evaluate(twin, packed(layout, reader.read))
+      if (!this.#agrees(call, state, reader, result)) throw new Error("the split model has another result")
       return true
     } finally {
       calls.forgetLastResult(twin)
@@ -172,6 +171,14 @@ export class Witness {
       auditor.isForced = false
       // Like trials, these calls are not counted, since a review of insertion orders makes fewer of them.
       calls.userCalls = userCalls
+    }
+  }
+
+  #evaluate(twin: MemoizedCall, words: Int32Array): number {
+    try {
+      return this.#ordinary.calls.evaluate(twin, words, 0)
+    } catch (error) {
+      throw this.failure = error
     }
   }
 
@@ -195,12 +202,7 @@ export class Witness {
     const { calls } = this.#split
     const read = (field: number): number => state[field] ?? 0
     const known = call.direct ? -1 : calls.trees.retrace(call.tree, { read, endQuery: () => {} })
-    if (known >= 0) return known
-    try {
-      return calls.recall(call, packed(calls.layout, read), 0)
-    } catch (cause) {
-      throw new Disagreement(nameOf(call.callee), { cause })
-    }
+    return known >= 0 ? known : calls.recall(call, packed(calls.layout, read), 0)
   }
 
   /** Whether a call has the result in the split search that it has just had in the ordinary search. */

@@ -1,4 +1,4 @@
-import { Effect } from "effect"
+import { Effect, Schema } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import type { CheckOptions } from "../../../model-check/check/options.ts"
@@ -52,6 +52,18 @@ it("claims no verdict in a partial report, or if it is stopped at any time", () 
     isOver = count < slices
     expect(report).toMatchObject(isOver ? { verdict: "holds", distinct: 64 } : { verdict: "incomplete" })
   }
+})
+
+it("leaves a table whole if a row is an instance of a class", () => {
+  class Counter extends Schema.Class<Counter>("Counter")({ n: Schema.Int }) {}
+  const { action, always, model } = variables({ counter: Schema.Struct({ n: Schema.Int }) })
+  const counting = model({
+    name: "counting",
+    initial: { counter: new Counter({ n: 0 }) },
+    actions: { tick: action(({ counter: { n } }) => n < 5 && { counter: { n: n + 1 } }) },
+    properties: { small: always(({ counter }) => counter.n <= 5) },
+  })
+  expect(withSplit(() => checked(counting))).toMatchObject({ verdict: "holds", distinct: 6 })
 })
 
 it("returns to the ordinary search if the functions read every row", () => {
