@@ -90,11 +90,23 @@ export class SplitModel implements Session {
     return (state, args) => {
       this.current = new LazyTables(this, state, this.#loadedState())
       this.#hasUsedTable = false
+      const { structuredClone } = globalThis
+      globalThis.structuredClone = (value, options) => this.#watched(() => structuredClone(value, options))
       try {
         return run(this.#view(), args)
       } finally {
+        globalThis.structuredClone = structuredClone
         if (this.#hasUsedTable) this.users.add(name)
       }
+    }
+  }
+
+  /** Cloning a proxy fails without running any of its traps, and the user's function may catch that error. */
+  #watched<A>(clone: () => A): A {
+    try {
+      return clone()
+    } catch {
+      return unsupported(this)
     }
   }
 

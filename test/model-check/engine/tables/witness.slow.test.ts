@@ -1,6 +1,7 @@
 /** Splitting tables changes no outcome of a check, and in particular loses no finding of the audits. */
 import { Effect, Result, Schema } from "effect"
 import { inspect } from "node:util"
+import { serialize } from "node:v8"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { type AnyModel, names, range, variables } from "../../../../src/index.ts"
@@ -80,7 +81,7 @@ describe("a function that starts to run late", () => {
     ["loses a row", "violated", (s) => ({ tickets: s.tickets.slice(1) })],
     ["prints a row", "holds", (s) => ({ picked: inspect(s.tickets[0]) })],
     ["clones a table", "holds", (s) => ({ tickets: structuredClone(s.tickets), picked: "cloned" })],
-    ["catches the failure to clone a proxy", "holds", (s) => caught(() => structuredClone(s.tickets))],
+    ["catches the failure to serialise a proxy", "holds", (s) => caught(() => serialize(s.tickets))],
     ["tests whether a row is frozen", "holds", (s) => caught(() => Object.isFrozen(s.tickets[0]))],
     ["keeps a row that never changes", "holds", (s) => ({ picked: (stale ??= s.pair.one).text })],
     ["writes a table in a sequence", "holds", (s) => sequence({ pair: s.pair }, { picked: "later" })],
@@ -133,6 +134,14 @@ describe("a function whose calls are only sampled", () => {
   it("is audited in the few states in which it reads another variable", () => {
     const outcome = withSplit(() => outcomeOf(polled((s) => closed(s, 5) && s.pair.one === s.pair.other)))
     expect(outcome).toContain("IdentityDependent")
+  })
+
+  it("is not disabled by a failure to clone a proxy, which it catches", () => {
+    const isWrong = ({ tickets }: any) =>
+      Result.getOrElse(Result.try(() => closed(structuredClone({ tickets }), 5)), () => false)
+    const original = structuredClone
+    expect(withSplit(() => outcomeOf(polled(isWrong)))).toBe("violated after 12")
+    expect(structuredClone).toBe(original)
   })
 
   it("is audited in some of the many states that share one call of the split search", () => {
