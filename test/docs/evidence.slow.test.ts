@@ -83,7 +83,7 @@ describe("the evidence for a protocol", () => {
   it("has words for each unknown of a proof, in docs/generator/proof-unknowns.ts", () => {
     const phrases = suites.flatMap(({ name }) => summariesOf(name))
       .flatMap(({ conditions }) => [...conditions.unknowns, ...conditions.fixed, ...conditions.assumptions])
-    expect(phrases).toContain("any fixed order of the candidates")
+    expect(phrases).toContain("any order of the candidates")
     expect(phrases.filter((phrase) => /≥|for each$|watched|excess|Claims|tracks/.test(phrase))).toEqual([])
   })
 
