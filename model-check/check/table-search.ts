@@ -278,16 +278,22 @@ export class TableSearch implements Search {
     return true
   }
 
-  /** Repeats each new trace on the user's model. It has the split search's length, and so is a shortest one. */
+  /**
+   * Repeats each new trace on the user's model. It has the split search's length, and so is a shortest one. The replay
+   * also audits the call that has decided the property, which the witness no longer sees.
+   */
   *#confirmTraces({ confirmed, model, search }: Split): Generator<void, boolean> {
-    for (const [name, { state }] of search.found) {
-      if (confirmed.has(name)) continue
-      const trace = model.joinTrace(search.exploration.paths.to(state, -1))
+    if (search.found.size === confirmed.size) return true
+    const { onCall, varying } = this.#options
+    // Only a report can rebuild a trace at the memory limit.
+    for (const { name, trace: found } of search.report().properties) {
+      if (found === undefined || confirmed.has(name)) continue
+      const trace = model.joinTrace(found)
       const { length } = trace.steps
       // A deadlock is detected only when the state is expanded, which takes one more level.
       const maxDepth = length + Number(this.#model.properties[name].about === "ends")
       const only = withProperties(this.#model, (_, other) => other === name)
-      const replay = searchAlong(only, trace, { onCall: this.#options.onCall, maxDepth } as SearchOptions)
+      const replay = searchAlong(only, trace, { maxDepth, onCall, varying } as SearchOptions)
       try {
         while (!replay.run(this.#remaining)) yield
       } catch (error) {

@@ -2,6 +2,7 @@ import { Effect, Schema } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import type { CheckOptions } from "../../../model-check/check/options.ts"
+import { runPlan } from "../../../model-check/check/run-plan.ts"
 import { type AnyModel, type Report, variables } from "../../../src/index.ts"
 import { modelOf } from "../../bench/application-designs.ts"
 import { leastLoaded, saga } from "../../bench/table-designs.ts"
@@ -31,6 +32,29 @@ it("reports an error of the user's model without a second search", () => {
   const { reason, report } = withSplit(() => Effect.runSync(Effect.flip(check(model))))
   expect(report).toMatchObject({ verdict: "incomplete", stopped: "error", tables: ["trips"] })
   expect(reason.message).toBe(withoutSplit(() => Effect.runSync(Effect.flip(check(model)))).reason.message)
+})
+
+it("keeps a violation that it has found just before it runs out of memory", () => {
+  const { action, deadlockFree, model }: any = variables({ row: Schema.Struct({ n: Schema.Int, text: Schema.String }) })
+  const next = (n: number, text: string) => ({ n: n + 1, text: n < 4 ? "" : n === 4 ? text : text.repeat(1e6) })
+  const swelling = model({
+    name: "swelling",
+    initial: { row: { n: 0, text: "" } },
+    actions: {
+      write: action(
+        { text: ["a", "b"] },
+        ({ row }: any, { text }: any) => row.text !== "a" && { row: next(row.n, text) },
+      ),
+    },
+    properties: { goesOn: deadlockFree() },
+  })
+  // Without decision trees, it takes calls to rebuild the trace.
+  const report = withSplit(() => {
+    const search = runPlan(swelling, { memory: 2e6, keepGoing: true })
+    while (!search.run(Infinity));
+    return search.report()
+  }, { MAX_TREE_BYTES: 0 })
+  expect(report).toMatchObject({ verdict: "violated", stopped: "memory", tables: ["row"] })
 })
 
 it("splits tables beside the command's default threads, but not for a checkpoint or requested threads", () => {

@@ -71,7 +71,7 @@ describe("a function that starts to run late", () => {
     ],
     ["compares a row with a constant", "IdentityDependent", (s) => s.pair.one === SOLVED && { picked: "wrong" }],
     ["changes a row", "InputMutated", (s) => (s.tickets[0].stage = 0, {})],
-    ["changes an array", "InputMutated", (s) => (s.tickets.reverse(), {})],
+    ["changes an array", "InputMutated", (s) => (s.tickets.pop(), {})],
     ["changes a Map", "InputMutated", (s) => (s.notes.delete("t1"), {})],
     ["is impure", "ImpureFunction", () => ({ picked: `${tosses++ % 2}` })],
     ["writes a function", "UnencodableValue", (s) => ({ pair: { ...s.pair, one: { text: () => "" } } })],
@@ -110,6 +110,18 @@ it("knows a constant that reaches a table through another variable", () => {
     properties: { busy: always(({ pair }: any) => pair.one !== IDLE) },
   })
   expect(withSplit(() => outcomeOf(copied))).toContain("IdentityDependent")
+})
+
+it.each(["always", "reachable"])("audits the state that decides a property of the kind %s", (kind) => {
+  const language: any = variables({ pair: Schema.Struct({ one: Note, other: Note }), n: Schema.Int })
+  const isWithin = ({ n, pair }: any) => n < 20 + Number(pair.one === pair.other)
+  const counting = language.model({
+    name: "counting",
+    initial: { pair: { one: SOLVED, other: SOLVED }, n: 0 },
+    actions: { tick: language.action(({ n }: any) => n < 20 && { n: n + 1 }) },
+    properties: { within: language[kind]((s: any) => isWithin(s) === (kind === "always")) },
+  })
+  expect(withSplit(() => outcomeOf(counting))).toBe("IdentityDependent after 21")
 })
 
 it("audits a terminal state, and evaluates its property nowhere else", () => {
