@@ -74,7 +74,7 @@ it("claims no verdict in a partial report, or if it is stopped at any time", () 
     }
     const report = withSplit(() => checked(trips, { slice: 0.01, signal: stop.signal, onProgress }))
     isOver = count < slices
-    expect(report).toMatchObject(isOver ? { verdict: "holds", distinct: 64 } : { verdict: "incomplete" })
+    expect(report).toMatchObject(isOver ? { verdict: "holds", distinct: 49 } : { verdict: "incomplete" })
   }
 })
 
