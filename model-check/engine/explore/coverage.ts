@@ -38,15 +38,13 @@ export class Coverage implements Observer {
 
   /** @param enabled - how often each action instance was enabled. */
   report(enabled: ReadonlyArray<number>): ReadonlyArray<ActionCoverage> {
-    const { actions, instances } = this.#transitions
+    const { actionOf, actions } = this.#transitions
     const sumOf = (action: number, count: "enabled" | "fresh") =>
       this.#merged.reduce((sum, coverage) => sum + (coverage[action]?.[count] ?? 0), 0)
     const sums = actions.map((name, at) => ({ name, enabled: sumOf(at, "enabled"), fresh: sumOf(at, "fresh") }))
-    instances.forEach(({ action }, instance) => {
-      const sum = sums[action] as { enabled: number; fresh: number }
-      sum.enabled += enabled[instance] ?? 0
-      sum.fresh += this.#fresh[instance] ?? 0
-    })
+    const fresh = this.#fresh
+    for (let instance = 0; instance < enabled.length; instance++) sums[actionOf[instance]].enabled += enabled[instance]
+    for (let instance = 0; instance < fresh.length; instance++) sums[actionOf[instance]].fresh += fresh[instance]
     return sums
   }
 }

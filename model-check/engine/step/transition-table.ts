@@ -279,7 +279,9 @@ export class TransitionTable {
 
   /** Per action instance: how often it was enabled. */
   coverage(): ReadonlyArray<number> {
-    const enabled = this.enabled.map((times, instance) => times + (this.#kernelCounts[instance] ?? 0))
+    const enabled = this.enabled.slice()
+    const inKernel = this.#kernelCounts
+    for (let instance = 0; instance < enabled.length; instance++) enabled[instance] += inKernel[instance]
     for (const cluster of this.clusters) this.#count(cluster, enabled)
     return enabled
   }
