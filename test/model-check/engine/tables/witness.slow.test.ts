@@ -56,7 +56,7 @@ const closed = (s: any, count: number): boolean => s.tickets.slice(0, count).eve
 const lateReview = (review: (s: any) => unknown): AnyModel =>
   tickets(3, { actions: { review: action((s: any) => s.picked === "" && closed(s, 3) && review(s)) } })
 
-const caught = (work: () => unknown) => ({ picked: Result.try(work)._tag })
+const caught = (work: () => unknown) => Result.isSuccess(Result.try(work)) && { picked: "wrong" }
 
 let tosses = 0
 let stale: any
@@ -81,8 +81,8 @@ describe("a function that starts to run late", () => {
     ["loses a row", "violated", (s) => ({ tickets: s.tickets.slice(1) })],
     ["prints a row", "holds", (s) => ({ picked: inspect(s.tickets[0]) })],
     ["clones a table", "holds", (s) => ({ tickets: structuredClone(s.tickets), picked: "cloned" })],
-    ["catches the failure to serialise a proxy", "holds", (s) => caught(() => serialize(s.tickets))],
-    ["tests whether a row is frozen", "holds", (s) => caught(() => Object.isFrozen(s.tickets[0]))],
+    ["catches the failure to serialise a proxy", "violated", (s) => caught(() => serialize(s.tickets))],
+    ["tests whether a row is frozen", "violated", (s) => caught(() => Object.isFrozen(s.tickets[0]))],
     ["keeps a row that never changes", "holds", (s) => ({ picked: (stale ??= s.pair.one).text })],
     ["writes a table in a sequence", "holds", (s) => sequence({ pair: s.pair }, { picked: "later" })],
   ])("%s", (_, expected, review) => {
