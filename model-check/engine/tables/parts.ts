@@ -6,15 +6,13 @@
  * and their insertion order, and also the entries of any key that was not known when the table was split. The slots of
  * an absent part hold `undefined`. Equal tables therefore have equal parts, and different tables have different parts.
  *
- * A container gets children only if its Schema has no check of its own. It is then valid exactly if all its parts are.
- *
  * @module
  */
-import { Schema, SchemaAST } from "effect"
 import type { AnyModel } from "../../../src/model/model.ts"
-import { isBare, type QuickCheck, quickCheck } from "../../../src/model/validation/quick-check.ts"
+import type { QuickCheck } from "../../../src/model/validation/quick-check.ts"
 import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
+import { isContainer, isOwnKey, type Shape, tableShapesOf } from "../../../src/model/variables/table-shape.ts"
 import type { Layout } from "../state/layout.ts"
 import { ITEM, type Location } from "../state/location.ts"
 import { put } from "../state/snapshot.ts"
@@ -24,7 +22,7 @@ export type Fields = { [key: string]: unknown }
 
 /** A part of a table, or a whole table. */
 export interface Part {
-  readonly kind: "leaf" | "object" | "array" | "map"
+  readonly kind: Shape["kind"]
   readonly slot: number
   /** The name of its slot in the state of the split model. */
   readonly key: string
@@ -51,43 +49,6 @@ const MAX_PARTS = 512
 /** The most values that are examined for the keys of a container. */
 const MAX_SAMPLES = 1_024
 
-/** Whether a Schema describes plain objects, which a proxy can stand for. */
-const isRow = (ast: SchemaAST.AST): boolean =>
-  ast._tag === "Objects" || (ast._tag === "Union" && ast.types.length > 0 && ast.types.every(isRow))
-
-const isOwnKey = (key: unknown): key is string => typeof key === "string" && !(key in Object.prototype)
-
-/** The fields of a struct, or the common Schema of the entries of another container. */
-type Container =
-  | { readonly kind: "object"; readonly fields: SchemaAST.Objects["propertySignatures"]; readonly item?: undefined }
-  | { readonly kind: "object" | "array" | "map"; readonly item: SchemaAST.AST }
-
-/** A function receives real arrays and Maps. These must be filled first, which reads nothing only if they hold rows. */
-const containerOf = (ast: SchemaAST.AST): Container | undefined => {
-  if (!isBare(ast)) return undefined
-  if (ast._tag === "Arrays") {
-    const isList = ast.elements.length === 0 && ast.rest.length === 1
-    return isList && isRow(ast.rest[0]) ? { kind: "array", item: ast.rest[0] } : undefined
-  }
-  if (ast._tag === "Declaration") {
-    const { id } = (ast.annotations?.["representation"] ?? {}) as { readonly id?: unknown }
-    const item = ast.typeParameters[1]
-    return id === "effect/schema/ReadonlyMap" && isRow(item) ? { kind: "map", item } : undefined
-  }
-  if (ast._tag !== "Objects") return undefined
-  const { indexSignatures: [entries, ...more], propertySignatures: fields } = ast
-  if (entries === undefined) {
-    return fields.length > 0 && fields.every(({ name }) => isOwnKey(name)) ? { kind: "object", fields } : undefined
-  }
-  return more.length === 0 && fields.length === 0 ? { kind: "object", item: entries.type } : undefined
-}
-
-/** The variables of a model whose Schemas let them be split. */
-export const tableSchemasOf = ({ variables }: AnyModel): ReadonlyArray<readonly [name: string, SchemaAST.AST]> =>
-  Object.entries(variables).flatMap(([name, of]) =>
-    Schema.isSchema(of) && containerOf(of.ast) !== undefined ? [[name, of.ast] as const] : []
-  )
-
 const entriesOf = (container: object): ReadonlyArray<readonly [unknown, unknown]> =>
   Array.isArray(container) || container instanceof Map ? [...container.entries()] : Object.entries(container)
 
@@ -97,7 +58,7 @@ const spread = <A>(count: number, at: (index: number) => A): ReadonlyArray<A> =>
 }
 
 /** The known keys of a record, an array or a Map. An array that has grown gets room to grow further. */
-const keysOf = (kind: Container["kind"], samples: ReadonlyArray<object>): ReadonlyArray<unknown> => {
+const keysOf = (kind: Shape["kind"], samples: ReadonlyArray<object>): ReadonlyArray<unknown> => {
   if (kind === "array") {
     const lengths = samples.map((rows) => (rows as ReadonlyArray<unknown>).length)
     return [...Array(Math.max(0, ...lengths) * (new Set(lengths).size > 1 ? 2 : 1)).keys()]
@@ -107,20 +68,20 @@ const keysOf = (kind: Container["kind"], samples: ReadonlyArray<object>): Readon
 }
 
 /** Validates a frame. Its placeholders stand for values that their own slots validate. */
-const frameCheck = (container: Container, children: Part["children"], isValid: QuickCheck): QuickCheck => (frame) => {
+const frameCheck = ({ isValid, item, kind }: Shape, children: Part["children"]): QuickCheck => (frame) => {
   const unknown = entriesOf(frame as object).filter(([key]) => !children.has(key))
-  if (container.item === undefined) {
+  if (item === undefined) {
     const isComplete = children.entries().every(([key, { isRequired }]) => !isRequired || `${key}` in (frame as object))
     return isComplete && unknown.length === 0
   }
   if (unknown.length === 0) return true
-  if (container.kind === "array") return isValid(unknown.map(([, item]) => item))
-  return isValid(container.kind === "map" ? new Map(unknown) : Object.fromEntries(unknown))
+  if (kind === "array") return isValid(unknown.map(([, value]) => value))
+  return isValid(kind === "map" ? new Map(unknown) : Object.fromEntries(unknown))
 }
 
 /** A place in a table, with some of the values that it has held. */
 interface Place {
-  readonly ast: SchemaAST.AST
+  readonly shape: Shape
   readonly name: string
   readonly samples: ReadonlyArray<unknown>
   readonly location: Location
@@ -128,36 +89,37 @@ interface Place {
 }
 
 /** The known keys of a container, each with its place. */
-const placesIn = (container: Container, { location, name, samples }: Place): ReadonlyArray<[unknown, Place]> => {
+const placesIn = (
+  { location, name, samples, shape: { fields = [], item, kind } }: Place,
+): ReadonlyArray<[unknown, Place]> => {
   const objects = samples.filter(isObject)
-  const variant = isPlain(objects[0]) && container.item === undefined ? location.variant(objects[0]) : location
+  const variant = isPlain(objects[0]) && item === undefined ? location.variant(objects[0]) : location
   const at = (key: unknown) => ({
     name: `${name}.${String(key)}`,
-    location: variant.child(container.kind === "object" ? String(key) : ITEM),
+    location: variant.child(kind === "object" ? String(key) : ITEM),
   })
-  if (container.item === undefined) {
-    return container.fields.map(({ name: key, type: ast }) => {
-      const values = objects.flatMap((one) => key in one ? [(one as Fields)[key as string]] : [])
-      return [key, { ...at(key), ast, samples: values, isRequired: !SchemaAST.isOptional(ast) }]
+  if (item === undefined) {
+    return fields.map(([key, shape]) => {
+      const values = objects.flatMap((one) => key in one ? [(one as Fields)[key]] : [])
+      return [key, { ...at(key), shape, samples: values, isRequired: !shape.isOptional }]
     })
   }
-  const all = objects.flatMap((one) => entriesOf(one).map(([, item]) => item))
-  const items = { ast: container.item, samples: spread(all.length, (index) => all[index]), isRequired: false }
-  return keysOf(container.kind, objects).map((key) => [key, { ...at(key), ...items }])
+  const all = objects.flatMap((one) => entriesOf(one).map(([, value]) => value))
+  const items = { shape: item, samples: spread(all.length, (index) => all[index]), isRequired: false }
+  return keysOf(kind, objects).map((key) => [key, { ...at(key), ...items }])
 }
 
 /** Splits the tables of a model, given the values that a search of the model has interned in `layout`. */
 export const splitTables = (model: AnyModel, layout: Layout): Tables => {
   const slots = [...layout.slots]
-  const roots = tableSchemasOf(model).flatMap(([name, ast]) => {
+  const roots = tableShapesOf(model.variables).flatMap(([name, shape]) => {
     const index = layout.slotAt([name])
     const [whole, first] = [slots[index], slots.length]
     const add = (place: Place, slot: number): Part => {
-      const container = slots.length - first > MAX_PARTS ? undefined : containerOf(place.ast)
+      const isSplit = isContainer(place.shape) && slots.length - first <= MAX_PARTS
       const key = slot === index ? name : `\0${slot}`
       const children = new Map<unknown, Part>()
-      const isValue = quickCheck(Schema.make(place.ast))
-      const isValid = container === undefined ? isValue : frameCheck(container, children, isValue)
+      const isValid = isSplit ? frameCheck(place.shape, children) : place.shape.isValid
       slots[slot] = {
         ...whole,
         path: [key],
@@ -167,15 +129,14 @@ export const splitTables = (model: AnyModel, layout: Layout): Tables => {
         // The order audit then knows from the start which orders the ordinary search has seen vary.
         original: place.location.path as NonNullable<Slot["original"]>,
       }
-      for (const [key, child] of container ? placesIn(container, place) : []) {
+      for (const [key, child] of isSplit ? placesIn(place) : []) {
         children.set(key, add(child, slots.length))
       }
-      const kind = container?.kind ?? (isRow(place.ast) ? "object" : "leaf")
       const placeholder = isObject(place.samples[0]) ? null : place.samples[0] ?? null
-      return { kind, slot, key, children, isRequired: place.isRequired, placeholder, isValid }
+      return { kind: place.shape.kind, slot, key, children, isRequired: place.isRequired, placeholder, isValid }
     }
     const samples = spread(layout.discovered(index), (number) => layout.value(layout.valueField[index], number))
-    const root = add({ ast, name, samples, location: layout.location(index), isRequired: true }, index)
+    const root = add({ shape, name, samples, location: layout.location(index), isRequired: true }, index)
     if (root.children.size > 0 && slots.length - first <= MAX_PARTS) return [root]
     slots.length = first
     slots[index] = whole

@@ -9,6 +9,7 @@
  */
 import { Result, Schema, SchemaAST } from "effect"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { representationOf } from "../../../src/model/values/instance.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
 import { values } from "../../../src/model/variables/domain.ts"
 import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
@@ -30,7 +31,7 @@ const listText = (values: Values): string => `[${values.map((value) => JSON.stri
 
 /** The name of one of Effect's own declarations, such as `ReadonlySet`. */
 const declaredAs = (ast: SchemaAST.AST): string | undefined =>
-  ast._tag === "Declaration" ? Object(ast.annotations?.["representation"]).id?.replace("effect/schema/", "") : undefined
+  ast._tag === "Declaration" ? representationOf(ast)?.replace("effect/schema/", "") : undefined
 
 /** Fills a template, unless a part of it cannot be written. */
 const text = (template: TemplateStringsArray, ...parts: ReadonlyArray<string | undefined>): string | undefined =>

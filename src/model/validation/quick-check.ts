@@ -9,6 +9,7 @@
  */
 import { Result, Schema, SchemaAST } from "effect"
 import { cacheValidity, isImmutable, validFor } from "../values/immutable-cache.ts"
+import { representationOf } from "../values/instance.ts"
 import { hasOnlyEnumerableStrings, isPlain } from "../values/plain.ts"
 
 /** True only if the value is valid. False means that the value is invalid, or that the test cannot tell. */
@@ -98,7 +99,7 @@ const objectCheck = (ast: SchemaAST.Objects): QuickCheck => {
 
 /** Walks Effect's `ReadonlySet` and `ReadonlyMap`, and leaves other declarations to Effect. */
 const declarationCheck = (ast: SchemaAST.Declaration): QuickCheck => {
-  const { id } = (ast.annotations?.["representation"] ?? {}) as { readonly id?: unknown }
+  const id = representationOf(ast)
   if (id !== "effect/schema/ReadonlySet" && id !== "effect/schema/ReadonlyMap") return decoded(ast)
   const [key, item] = ast.typeParameters.map(checkOf)
   return id === "effect/schema/ReadonlySet"
