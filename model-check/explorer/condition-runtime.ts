@@ -227,7 +227,8 @@ export class ConditionRuntime {
     if (receiver.length === 0) return undefined
     const [site, [own], [sought = []]] = [this.#sites[at], receiver, args]
     if (isReadAsList(own, method, sought[0])) return this.invoke([[...own]], method, args, at)
-    const index = receiver.findIndex((one: any) => typeof one?.[method] === "function")
+    // A record of the state throws if an undeclared key is read, and the text of its column may have the method.
+    const index = receiver.findIndex((one: any) => method in Object(one) && typeof one?.[method] === "function")
     if (index < 0) {
       this.#assertNoRecord(own, site)
       throw new TypeError(`${site.text}.${method} is not a function`)

@@ -46,11 +46,10 @@ const lazyPlainState = (model: AnyModel): (s: AnyState) => PlainState => {
   }
 }
 
-/** The value in a cell, without a remark as in `2 (leader)`. A page writes numbers as text, but a condition needs them. */
+/** The value in a cell. A page writes a number as text, perhaps with a remark, as in `2 (leader)`. */
 const cellValue = (cell: string | ReadonlyArray<string>): unknown => {
-  if (typeof cell !== "string") return cell
-  const value = cell.replace(/ \(.*\)$/, "")
-  return /^-?\d+$/.test(value) ? Number(value) : value
+  const number = typeof cell === "string" ? /^(-?\d+)(?: \([^()]*\))?$/.exec(cell)?.[1] : undefined
+  return number === undefined ? cell : Number(number)
 }
 
 const cellValues = (cell: string | ReadonlyArray<string>): ReadonlyArray<unknown> => [cellValue(cell), cellText(cell)]

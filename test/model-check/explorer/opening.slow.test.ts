@@ -134,6 +134,14 @@ describe("a search by the names of the tables", () => {
       .toEqual({ none: `terms in the logs is not a JavaScript name; write s["terms in the logs"]` })
   })
 
+  it("searches the whole text of a cell with parentheses, beside a record of the same name", async () => {
+    const { explorer, find } = await opened("tla/dining-philosophers")
+    const forks = explorer.sceneAt([]).summary[0].fields.find(({ name }) => name === "forks")!.text.split(", ")
+    expect(forks.at(-1)).toMatch(/ \(dirty\)$/)
+    expect(await find(`forks.includes("${forks.at(-1)}")`, [])).toEqual({ way: [] })
+    expect(await find(`forks !== "${forks[0].replace(" (dirty)", "")}"`, [])).toEqual({ way: [] })
+  })
+
   it("says how to write a process whose name has a dot", async () => {
     const { constants, model } = suites.find(({ name }) => name === "service/saga-shop")!.configurations[0]
     expect(await Effect.runPromise(new Explorer(model(constants)).find([], { expression: "saga.stock.kept === 0" })))
