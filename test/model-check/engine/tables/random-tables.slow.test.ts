@@ -1,4 +1,3 @@
-// oxlint-disable vitest/no-conditional-expect -- `seen` shows that each case is reached
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { runPlan } from "../../../../model-check/check/run-plan.ts"
