@@ -106,7 +106,9 @@ const nameCountsIn = (formula: Formula): ReadonlyArray<NameCount> =>
 /** The formula `value > 0`, for a term with one length; nothing if it is not a comparison that can be expressed. */
 const isPositive = (value: Formula): Formula | undefined => {
   const { exact, parts } = lengthsIn(value)[0]
-  const [[factor, half, whenEven], [, , whenOdd]] = [linear(value, 0), linear(value, 1)]
+  const [[factor, half, whenEven], [, halfWhenOdd, whenOdd]] = [linear(value, 0), linear(value, 1)]
+  // A product with the parity of n is linear for each parity, but with two slopes.
+  if (half !== halfWhenOdd) return undefined
   if (factor < 0) {
     // For integers, `value > 0` is the negation of `1 - value > 0`.
     const opposite = isPositive(apply("-", numeral(1), value))

@@ -305,6 +305,9 @@ describe("code outside the subset", () => {
     "s.xs.toSorted().length === 9": "this use of a list's length",
     "s.xs.toSorted().length >= k": "this use of a list's length",
     "3 * s.xs.length > 2 * all.length": "this use of a list's length",
+    // The bound is half of an even number of names, but all except one of an odd number.
+    "((n, half) => s.xs.length > half + (n - 2 * half) * half)(all.length, Math.floor(all.length / 2))":
+      "this use of a list's length",
     "new Set([m]).size > 0": "a Set of objects",
     "new Set(['p1', from]).size > 1": "comparing an unknown name with p1",
     "((x) => x++ === from)(from)": "arithmetic on an unknown name",
