@@ -68,7 +68,7 @@ export const PROOF_LIMITS: { readonly [proof: string]: ProofLimits } = {
   "service/idempotency-key/requests": KEYS_STAY,
   "service/retry-budget": { assumption: "The proof gives all services of the chain the same policy." },
   "service/retry-budget/payload": { gap: "The proof is for one retrying service." },
-  "service/saga": { assumption: "The proof assumes that all sagas have the same steps, each at its own service." },
+  "service/saga": { gap: "The proof is for sagas that all have the same steps, with one step per service." },
   "service/transactional-outbox": KEYS_STAY,
   "service/transactional-outbox/orders": {},
 }

@@ -65,7 +65,7 @@ describe("the table of reference protocols", () => {
       .toEqual(["✓", "[✓](docs/conformance-clusters.md#atomic-commit)"])
     expect(cellsOf("service/retry-budget", "bounded"))
       .toEqual(["[at each hop](docs/proofs.md#shipped-proofs)", "–"])
-    expect(cellsOf("service/saga", "whole")[0]).toBe("✓")
+    expect(cellsOf("service/saga", "whole")[0]).toBe("[one step per service](docs/proofs.md#shipped-proofs)")
   })
 
   it("counts only the configurations that check a property and are large enough for it to fail", () => {
