@@ -72,11 +72,13 @@ describe("a checkpoint of 0.3.0", () => {
       .toMatchObject({ distinct: 1, remarks: [expect.stringContaining("the search started again")] })
   })
 
-  it("rejects a handler that behaves differently, whose text its format lacks, and stays usable", async () => {
+  it("is searched again for a handler that behaves differently, whose text its format lacks, and is kept", async () => {
     const pong = "Pong: (state) => next({ count: state.count + 1 })"
     const { checkpoint, edited } = await editedCopy("lossy", pong, "Pong: (state) => next(state)")
-    await expect(Effect.runPromise(check(edited, { checkpoint }))).rejects.toThrow("behaves differently")
-    expect(await Effect.runPromise(check(examples.lossy, { checkpoint }))).toMatchObject(RELEASED.lossy)
+    expect(await Effect.runPromise(check(edited, { checkpoint, maxDepth: 1 })))
+      .toMatchObject({ distinct: 1, remarks: [expect.stringContaining("the search started again")] })
+    const kept = { folder: join(checkpoint.folder, SET_ASIDE) }
+    expect(await Effect.runPromise(check(examples.lossy, { checkpoint: kept }))).toMatchObject(RELEASED.lossy)
   })
 })
 
