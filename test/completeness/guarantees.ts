@@ -9,9 +9,9 @@
 export const GUARANTEES: { readonly [suite: string]: string } = {
   "commit/two-phase-commit": `agreement validity stability truthful abortsForCause nonBlocking everybodyIsTold
     blocksOnlyIfUncertain terminates recovers voteIsGiven samePayload votesOnPayload payloadOutlastsDecision
-    transactionReturns payloadIsGiven onlyAppliedErases finishedIsApplied transactionFinishes`,
+    transactionReturns payloadIsGiven onlyAppliedErases finishedIsApplied transactionFinishes firstPayloadStays`,
   "consensus/single-decree-paxos": `agreement validity integrity oneChosen decidedIsChosen decisionReplied
-    termination decides lastDecides decidedIsGiven proposalReturns recovers valueIsGiven`,
+    termination decides lastDecides decidedIsGiven proposalReturns recovers valueIsGiven firstValueStays`,
   "consensus/multi-paxos": `prefixAgreement grows validity linearizable logIsChosen answers answersWhileLed
     learnsWhileLed electsLeader toldAlike everybodyIsAnswered recovers`,
   "replication/raft-cluster": `linearizable electionSafety leaderAppendOnly logMatching leaderCompleteness
@@ -34,5 +34,5 @@ export const GUARANTEES: { readonly [suite: string]: string } = {
   "service/circuit-breaker": `refusesWhileOpen oneProbe learnsFromThese closes callsEnd ownAnswer opensForAReason
     ownRequest ownResult`,
   "service/retry-budget": "bounded addUp callsEnd ownRequest ownResult",
-  "service/deadline": "notInVain ownRequest worksOnNamedCall endsByDeadline",
+  "service/deadline": "notInVain ownDeadline ownRequest worksOnNamedCall endsByDeadline",
 }

@@ -5,7 +5,6 @@
  */
 import type { twoPhaseCommitWithPayload } from "../../../src/commit/index.ts"
 import { encode, type Liveness, type Properties } from "../../../src/index.ts"
-import { asLemma } from "../../lemma.ts"
 import { participantsOf } from "../atomic-commitment.ts"
 
 type PayloadSystem = ReturnType<typeof twoPhaseCommitWithPayload<any>>
@@ -39,11 +38,8 @@ export const payloadIntegrity = (system: PayloadSystem): Properties => {
       { p: Participant },
       (s, { p }) => payloadOf(s, p) === null || payloadOf(s, p) === payloadOf(s, "coordinator"),
     ),
-    firstPayloadStays: asLemma(
-      step((before, after) =>
-        payloadOf(before, "coordinator") === null ||
-        payloadOf(after, "coordinator") === payloadOf(before, "coordinator")
-      ),
+    firstPayloadStays: step((before, after) =>
+      payloadOf(before, "coordinator") === null || payloadOf(after, "coordinator") === payloadOf(before, "coordinator")
     ),
     votesOnPayload: always(
       { p: Participant },

@@ -5,7 +5,6 @@
  */
 import type { PaxosMessage, paxosProposer } from "../../../src/consensus/index.ts"
 import type { CommonVariables, Language, Liveness, Processes, Properties, State, StateOf } from "../../../src/index.ts"
-import { asLemma } from "../../lemma.ts"
 import { argumentsOf, receivedIn, type Rules, sentIn } from "../../step-rules.ts"
 import type { DecreeVariables } from "../agreement.ts"
 
@@ -31,10 +30,10 @@ export const givenValues = (
     { p: proposers },
     (s, { p }) => s.decided[p] === null || proposers.some((q) => ownOf(s, q) === s.decided[p]),
   ),
-  firstValueStays: asLemma(step(
+  firstValueStays: step(
     { p: proposers },
     (before, after, { p }) => ownOf(before, p) === null || ownOf(after, p) === ownOf(before, p),
-  )),
+  ),
   ...proposers.length > 1 && {
     mayDecideOther: reachable((s) => proposers.some((p) => s.decided[p] !== null && s.decided[p] !== ownOf(s, p))),
   },
