@@ -26,4 +26,12 @@ describe.concurrent("a shipped configuration whose states a bug has made infinit
     expect(stdout).toMatch(/\nViolated guarantees: none found\nOther unexpected .*round-robin\/stable\n.*max-states/)
     expect(stdout).not.toContain("NOT AS EXPECTED")
   })
+
+  it("still passes as a seeded bug that reaches the limit under --keep-going", async () => {
+    const words = ["check", "round-robin/sabotage-zero-is-default", "two-phase/3-rms", "--keep-going"]
+    const { status, stdout } = await touchstoneWith({ NODE_OPTIONS: `--import=${hook.href}` }, ...words)
+    expect(stdout).toContain("2 as expected")
+    expect(stdout).not.toContain("Violated")
+    expect(status).toBe(0)
+  })
 })
