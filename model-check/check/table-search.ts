@@ -53,7 +53,9 @@ export interface OrdinarySearch extends Search {
 
 /** The head start grows by this factor between two looks at its counts. */
 const TURN_GROWTH = 1.125
-/** A queued state is expected to lead to this many further states. */
+/** A search is widening if its queue has grown by this share of the states that its last turn has found. */
+const WIDENING = 1 / 5
+/** In a widening search, a queued state is expected to lead to this many further states. */
 const STATES_PER_QUEUED = 6
 
 const SMALL_PAGES: Stores = { ...inMemory, frontier: (layout, order) => new PagedFrontier(layout, order, TABLE_PAGE) }
@@ -169,11 +171,13 @@ export class TableSearch implements Search {
 
   *#turns(): Generator<void, void> {
     const ordinary = this.#ordinary
-    for (let states = 1; !this.#isHeadStartOver; states = TURN_GROWTH * ordinary.reached) {
+    for (let states = 1;; states = TURN_GROWTH * ordinary.reached) {
+      const before = ordinary.progress()
       while (ordinary.reached < states) {
         if (ordinary.run(this.#remaining, states)) return this.#tables = undefined
         if (ordinary.reached < states || this.#remaining === 0) yield
       }
+      if (this.#isHeadStartOver(before)) break
     }
     // A value may be valid, and yet not the plain data that its Schema suggests. Its table then stays whole.
     this.#split = Result.getOrUndefined(Result.try(() => this.#createSplit()))
@@ -188,10 +192,11 @@ export class TableSearch implements Search {
   }
 
   /** A split search takes time to start, so the ordinary one must have been costly, and must seem far from its end. */
-  get #isHeadStartOver(): boolean {
+  #isHeadStartOver(before: Progress): boolean {
     const { distinct, queue, userCalls } = this.#ordinary.progress()
-    const isLarge = distinct + STATES_PER_QUEUED * queue >= TABLE_FORECAST
-    return this.#ordinary.reached > 0 && (distinct >= TABLE_MAX_HEAD_START || (isLarge && userCalls >= TABLE_CALLS))
+    const isWidening = queue - before.queue >= WIDENING * (distinct - before.distinct)
+    const isLarge = distinct + (isWidening ? STATES_PER_QUEUED * queue : 0) >= TABLE_FORECAST
+    return distinct >= TABLE_MAX_HEAD_START || (isLarge && userCalls >= TABLE_CALLS)
   }
 
   /** The split tables, if they are what keeps the calls of the ordinary search from being memoised. */
