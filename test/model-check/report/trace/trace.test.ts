@@ -1,5 +1,6 @@
 import { Option, Schema } from "effect"
 import { describe, expect, it } from "vitest"
+import { showValue } from "../../../../model-check/report/text/value.ts"
 import { changes, stateLines, traceLines } from "../../../../model-check/report/trace/trace.ts"
 import { emptyHistory, type History, invoked, list, returned, set, variables } from "../../../../src/index.ts"
 import { everything, initial } from "../fixture.ts"
@@ -143,4 +144,50 @@ it("reads each message of a large timed network a few times to print a step", ()
   expect(changes(timed, network(0, 0), { network: network(0, 1).network.toReversed() }).join().match(/0 → 1/g))
     .toHaveLength(200)
   expect(reads).toBeLessThan(200 * 200)
+})
+
+describe("a diff that is too long for a line", () => {
+  const job = (id: number, attempts = 0) => ({ id, status: "queued", owner: null, attempts })
+  const [a, b, c, d] = [job(0), job(1), job(2), job(3)]
+  const diff = (before: unknown, after: unknown) =>
+    changes(everything, { ...initial, local: before }, { ...initial, local: after })
+
+  it("shows the rows of an array that were changed in place, added or removed", () => {
+    expect(diff([a, b, c], [job(0, 1), b, job(2, 4)])).toEqual(["local[0].attempts: 0 → 1", "local[2].attempts: 0 → 4"])
+    expect(diff([a, a, a], [a, job(0, 1), a])).toEqual(["local[1].attempts: 0 → 1"])
+    expect(diff([a, b], [a, b, c])).toEqual([`local[2]: added ${showValue(c)}`])
+    expect(diff([a, c], [a, b, c])).toEqual([`local[1]: added ${showValue(b)}`])
+    expect(diff([a, b], [job(0, 1), b, c])).toEqual(["local[0].attempts: 0 → 1", `local[2]: added ${showValue(c)}`])
+    expect(diff([a, b, c, d], [b, d]))
+      .toEqual([`local[0]: removed ${showValue(a)}`, `local[2]: removed ${showValue(c)}`])
+  })
+
+  it("shows the changed entries of a Map or a record, whatever their order", () => {
+    const [before, after] = [{ a, b, c }, { d, c: job(2, 1), a }]
+    expect(diff(before, after))
+      .toEqual([`local.b: removed ${showValue(b)}`, "local.c.attempts: 0 → 1", `local.d: added ${showValue(d)}`])
+    expect(diff(new Map(Object.entries(before)), new Map(Object.entries(after))))
+      .toEqual([`local[b]: removed ${showValue(b)}`, "local[c].attempts: 0 → 1", `local[d]: added ${showValue(d)}`])
+    expect(diff(new Map([[[1], a], [["1"], b]]), new Map([[["1"], b], [[1], job(0, 1)]])))
+      .toEqual(["local[[1]].attempts: 0 → 1"])
+    expect(diff({ a, b }, { a, b, constructor: undefined })).toEqual(["local.constructor: added undefined"])
+  })
+
+  it("shows the changed row of a declared list", () => {
+    const { action, model } = variables({ jobs: list(Schema.Unknown, 4) })
+    const table = model({ name: "table", initial: { jobs: [] }, actions: { clear: action(() => ({ jobs: [] })) } })
+    expect(changes(table, { jobs: [a, b, c] }, { jobs: [a, job(1, 1), c] })).toEqual(["jobs[1].attempts: 0 → 1"])
+  })
+
+  it.each([
+    ["rows are swapped", [a, b, c], [b, a, c]],
+    ["rows are shifted", [a, b, c], [b, c, d]],
+    ["a changed row may have moved up", [a, b, c], [a, job(2, 1)]],
+    ["a changed row may have moved down", [a, c], [a, b, job(2, 1)]],
+    ["the tag changes", { _tag: "Open", a, b }, { _tag: "Closed", a, b, c }],
+    ["the kind of collection changes", { a, b }, new Map(Object.entries({ a, b }))],
+    ["that is shorter", [a, b, c], []],
+  ])("shows both values whole if %s", (_, before, after) => {
+    expect(diff(before, after)).toEqual([`local: ${showValue(before)} → ${showValue(after)}`])
+  })
 })
