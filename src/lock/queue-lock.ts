@@ -54,7 +54,6 @@
  * @module
  */
 import { Schema } from "effect"
-import { validateFlags } from "../model/validation/flags.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { wholeNumber } from "../model/validation/whole-number.ts"
 import { names } from "../model/variables/domain.ts"
@@ -300,7 +299,6 @@ export const queueClient = (
     "leaves",
   ])
   wholeNumber("entries", entries)
-  validateFlags({ leaves }, ["leaves"])
   const settings = resolveSettings("queueClient", options)
   const client = machine({
     volatile: {

@@ -13,8 +13,8 @@ import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedTexts } from "../load/module-loader.ts"
 import { built } from "../load/selection.ts"
 import { planAt } from "../load/sized-selection.ts"
-import { type FormerNames, modelNamed } from "../resume/former-names.ts"
 import { UsageError } from "../usage-error.ts"
+import { type FormerNames, modelNamed } from "./former-names.ts"
 
 /** Identifies a configuration by the command-line selection and its index in that selection. */
 export interface Position {

@@ -117,7 +117,7 @@ const WITNESSES = {
 
 const withLeavers = (scenario: Scenario, ...witnesses: ReadonlyArray<keyof typeof WITNESSES>) =>
   departures.modelWith(scenario, (system, constants) => ({
-    ...allProperties(system as never, constants),
+    ...allProperties(system, constants),
     ...queueDepartures(system),
     ...Object.fromEntries(witnesses.map((name) => [name, system.reachable(WITNESSES[name])])),
   }))

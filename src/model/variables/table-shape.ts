@@ -62,8 +62,8 @@ const shapeOf = (ast: SchemaAST.AST): Shape => ({
 /** Whether a shape is that of a container. */
 export const isContainer = ({ fields, item }: Shape): boolean => fields !== undefined || item !== undefined
 
-/** The variables that are tables, with their shapes. */
+/** The variables that are tables, with their shapes. A plan asks before the engine has validated the variables. */
 export const tableShapesOf = (variables: Variables): ReadonlyArray<readonly [name: string, Shape]> =>
-  Object.entries(variables)
+  Object.entries(variables ?? {})
     .flatMap(([name, variable]) => Schema.isSchema(variable) ? [[name, shapeOf(variable.ast)] as const] : [])
     .filter(([, shape]) => isContainer(shape))
