@@ -10,6 +10,7 @@ import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import type { Property } from "../../src/index.ts"
+import { markOf } from "../../src/model/properties/mark.ts"
 import type { ProofSummary } from "../../src/system/proof/summary.ts"
 import { checking } from "./evidence.ts"
 import { modelOf } from "./subject.ts"
@@ -47,7 +48,9 @@ const citedProperty = (suite: Suite, statements: ProofSummary["statements"], nam
     )
   }
   const isOnlyFuzzed = rows.every(({ expected }) => isFuzzed(expected))
-  return { name, statement, checked: rows[0] && { property: modelOf(rows[0]).properties[name], isOnlyFuzzed } }
+  // A guarantee may be a mere lemma in a restricted configuration.
+  const row = rows.find((one) => markOf(modelOf(one).properties[name]) === undefined) ?? rows[0]
+  return { name, statement, checked: row && { property: modelOf(row).properties[name], isOnlyFuzzed } }
 }
 
 const citedBug = (own: Suite, name: string): CitedBug => {

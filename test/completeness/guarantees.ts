@@ -7,7 +7,7 @@
 
 /** Their names, separated by white space, for each suite. */
 export const GUARANTEES: { readonly [suite: string]: string } = {
-  "commit/two-phase-commit": `agreement validity stability truthful abortsForCause nonBlocking everybodyIsTold
+  "commit/two-phase-commit": `agreement validity stability truthful abortsForCause nonBlocking
     blocksOnlyIfUncertain terminates recovers voteIsGiven samePayload votesOnPayload payloadOutlastsDecision
     transactionReturns payloadIsGiven onlyAppliedErases finishedIsApplied transactionFinishes firstPayloadStays`,
   "consensus/single-decree-paxos": `agreement validity integrity oneChosen decidedIsChosen decisionReplied

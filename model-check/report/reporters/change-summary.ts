@@ -10,16 +10,22 @@ import { differences, isAsExpected, isInterrupted, violatedMarks } from "../outc
 import type { TextOutcome, TextProperty } from "../outcome/rendered.ts"
 import { nameOf } from "../text/configuration.ts"
 import { counted } from "../text/count.ts"
+import { descriptionLines } from "../text/description.ts"
 import { plain } from "../text/paint.ts"
-import { firstNames, shortened } from "../text/string.ts"
+import { firstNames, indented, shortened } from "../text/string.ts"
+import { wrappedLines } from "../text/wrap.ts"
+import { assumptionLines, ruleLines } from "./caveats.ts"
 import { propertyLines } from "./property-text.ts"
 import { unfinishedText } from "./text.ts"
 
-/** The most names in one list. */
-const MAX_NAMES = 8
+/** The most names in one list, and the most if they come with their suites. */
+const [MAX_NAMES, MAX_QUALIFIED_NAMES] = [6, 4]
 
-/** The most lines of the counterexample, and how many of them precede an omission. */
-const [MAX_TRACE_LINES, HEAD_LINES] = [20, 4]
+/** The lines for a counterexample with its assumptions, those before an omission, and the fewest from there on. */
+const [MAX_LINES, HEAD_LINES, MIN_TAIL_LINES] = [20, 4, 7]
+
+/** A text that would fill more lines than this is truncated. */
+const MAX_WRAPPED_LINES = 4
 
 /** A property that is violated in a configuration that should hold. */
 interface Violation {
@@ -36,22 +42,29 @@ const violationsIn = (outcomes: ReadonlyArray<TextOutcome>): ReadonlyArray<Viola
       .map((property) => ({ outcome, property }))
   ).toSorted((one, other) => lengthOf(one) - lengthOf(other))
 
-/** Lists the violated properties, with their suites if `isQualified`. */
+/** Lists the violated properties, each with the configuration of its shortest counterexample. */
 const namesOf = (violations: ReadonlyArray<Violation>, isQualified: boolean): string => {
-  const names = violations.map(({ outcome, property: { name } }) => isQualified ? `${name} (${outcome.suite})` : name)
-  return firstNames([...new Set(names)], MAX_NAMES)
+  const byProperty = Map.groupBy(violations, ({ outcome, property }) => `${outcome.suite}/${property.name}`)
+  const names = Array.from(
+    byProperty.values(),
+    ([{ outcome, property }]) => `${property.name} (${isQualified ? nameOf(outcome) : outcome.configuration})`,
+  )
+  return firstNames(names, isQualified ? MAX_QUALIFIED_NAMES : MAX_NAMES)
 }
 
-/** A counterexample in sentences. A long one keeps its last steps, which lead to the violation. */
+/** A counterexample in sentences, with its assumptions. A long one keeps its last steps, which lead to the violation. */
 const counterexampleLines = ({ outcome, property }: Violation, width: number): ReadonlyArray<string> => {
+  const fitted = (lines: ReadonlyArray<string>): ReadonlyArray<string> =>
+    lines.flatMap((line) => wrappedLines(shortened(line, MAX_WRAPPED_LINES * width), width))
   const { fairness: _fairness, replay: _replay, ...brief } = property
   const told = brief.trace?.story === undefined ? brief : { ...brief, trace: { ...brief.trace, concise: [] } }
   const lines = propertyLines(told, outcome, plain, { concise: true, describes: true, width })
-    .map((line) => shortened(line, width))
-  const fitting = lines.length <= MAX_TRACE_LINES
-    ? lines
-    : [...lines.slice(0, HEAD_LINES), "    …", ...lines.slice(HEAD_LINES + 1 - MAX_TRACE_LINES)]
-  return ["", nameOf(outcome), ...fitting, ""]
+  const head = fitted([...indented(descriptionLines(outcome.description ?? {}), 2), ...lines.slice(0, HEAD_LINES)])
+  const rest = fitted(lines.slice(HEAD_LINES))
+  const conditions = fitted([...ruleLines(outcome.report), ...assumptionLines(outcome.report)])
+  const room = Math.max(MIN_TAIL_LINES, MAX_LINES - head.length - conditions.length)
+  const tail = rest.length <= room ? rest : ["    …", ...rest.slice(1 - room)]
+  return ["", nameOf(outcome), ...head, ...tail, ...conditions, ""]
 }
 
 /** Why an outcome is unexpected, in one line. */
@@ -90,7 +103,7 @@ export const changeSummary = (outcomes: ReadonlyArray<TextOutcome>, areMarked: b
     ...listed("Lemmas that the change departs from", marked("lemma")),
     ...listed("Duties that the change departs from", marked("duty")),
     ...others.length === 0 ? [] : [
-      `Other unexpected results: ${counted(others.length, "configuration")}, such as ${nameOf(others[0])}`,
+      `Other unexpected results: ${firstNames(others.map((one) => nameOf(one)), 1)}`,
       shortened(`  ${differenceOf(others[0])}`, width),
     ],
     `Changed counts: ${counted(recounted.length, "configuration")}`,

@@ -25,7 +25,7 @@ import { amended, configurationRows, type PropertySource, type Timing } from "..
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
 import { fuzzed, holds, reduced, reducedFor, violated } from "../rows.ts"
-import { afterEachStep, type Change, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
+import { afterEachStep, type Change, changed, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { optimisticLockPage } from "./optimistic-lock.page.ts"
 
@@ -89,8 +89,9 @@ const duplicating = fifo({ duplication: 1 })
 /**
  * The first client retries until it has updated the record. The others update it once, or forever.
  *
- * Counters wrap around to keep the state space finite. This is sound because only the last two versions and values are
- * in flight, and without duplication every response belongs to the latest attempt.
+ * To keep the state space finite, the value wraps around, and the version alternates whenever the store changes it, by
+ * whatever amount. A rejection is then always a real one. A version recurs only after two writes, which takes a rival
+ * that repeats, and without duplication every response belongs to the latest attempt.
  */
 const competing = (rivalsRepeat: boolean) => (constants: Constants): AnyModel => {
   const client = ({ receive, ...process }: AnyProcess): AnyProcess => ({
@@ -105,10 +106,15 @@ const competing = (rivalsRepeat: boolean) => (constants: Constants): AnyModel =>
     ...process,
     receive: { ...receive, Written: () => next({ phase: "reading", refusals: 0 }, send("store", { _tag: "Read" })) },
   })
+  const alternating: Change = {
+    receive: (original, { version }) =>
+      andThen(
+        original(),
+        (after) => next({ value: after.value % 2, version: after.version === version ? version : 1 - version }),
+      ),
+  }
   const system = sabotaged(lock(constants, {}), "numbers that begin anew", (process, name) => {
-    if (name === "store") {
-      return afterEachStep(({ value, version }) => next({ value: value % 2, version: version % 2 }))(process)
-    }
+    if (name === "store") return changed(process, alternating)
     const retrying = afterEachStep((state) => next({ ...state, refusals: 0 }))(client(process))
     return name === "c1" || !rivalsRepeat ? retrying : looping(retrying)
   })

@@ -4,6 +4,7 @@
  * @module
  */
 import { failStop } from "../../../spec/commit/fail-stop.ts"
+import { asLemmas } from "../../../spec/lemma.ts"
 import { orchestratorsWait, sagaEnds, sagaProperties } from "../../../spec/service/index.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
@@ -86,9 +87,12 @@ const safety: PropertySet = (system, constants, scenario) => ({
   ),
 })
 const timerDurations: PropertySet = (system) => lasts(system, "order1", { retry: 1, deadline: 10 })
-const ends: PropertySet = (system, constants, { deadline = false }) => ({
+const ends = ((system, constants, { deadline = false }) => ({
   ends: sagaEnds(system, ordersOf(constants), (order) => deadline ? ["done", "undone"] : [outcomeOf(constants)(order)]),
-})
+})) satisfies PropertySet
+
+/** Where no timer fires, this is a lemma, since a safe change may rely on a retry. */
+const endsUnaided: PropertySet = (system, constants, scenario) => asLemmas(ends(system, constants, scenario))
 
 const { again, broken, modelWith, violating } = configurationRows(shop, [safety, ends], {})
 
@@ -139,7 +143,7 @@ export const sagaSuite: Suite = suite({
   // dprint-ignore
   configurations: [
     holds("all-done", "No faults", {
-      constants: accepted, model: modelWith({ network: unordered(), timers: failStop }, safety, ends),
+      constants: accepted, model: modelWith({ network: unordered(), timers: failStop }, safety, endsUnaided),
     }),
     holds("refused", "The last step is rejected, and messages are duplicated", {
       constants: refused, model: modelWith({}, safety, ends),

@@ -45,19 +45,39 @@ it("lists the guarantees with the end of the shortest counterexample, then lemma
   ).split("\n")
   expect(lines.length).toBeLessThanOrEqual(30)
   expect(lines.slice(0, 4)).toEqual([
-    "Violated guarantees: safe, deep",
+    "Violated guarantees: safe (short-1), deep (long)",
     "",
     "counter/short-1",
     "  violated   safe (always, 40 steps)",
   ])
   expect(lines.join("\n")).toMatch(/\n {4}…\n[^]*\n {4}40 add/)
   expect(lines.slice(-5)).toEqual([
-    "Lemmas that the change departs from: small",
-    "Duties that the change departs from: polite",
+    "Lemmas that the change departs from: small (departs)",
+    "Duties that the change departs from: polite (neglects)",
     "Changed counts: 1 configuration",
     "",
     "For a full report, add --verbose, or run: npx touchstone check counter/short-1",
   ])
+})
+
+it("shows a counterexample with its whole explanation and its assumptions, at the expense of steps", () => {
+  const { report, ...outcome } = counting("row", { safe: below(40) })
+  const summary = changeSummary(
+    [{
+      ...outcome,
+      description: { scenario: "Nobody retries" },
+      report: {
+        ...report,
+        assumptions: [{ kind: "guard", description: "no timer fires" }],
+        properties: report.properties.map((one) => ({ ...one, reason: `${"x = 1, ".repeat(20)}y = last` })),
+      },
+    }],
+    true,
+    80,
+  )
+  expect(summary).toContain("counter/row\n  Scenario: Nobody retries.\n")
+  expect(summary).toMatch(/y =\s+last\n {2}assumes \(guard\): no timer fires\n/)
+  expect(summary.split("\n").length).toBe(changeSummary([{ ...outcome, report }], true, 80).split("\n").length)
 })
 
 it("says that a lemma has left the guarantees undecided, unless the search has continued", () => {
@@ -81,9 +101,11 @@ it.each([
 ])("does not hide %s, and blames no guarantee for it", (_, outcome, reason) => {
   const summary = changeSummary([outcome], true, 100)
   expect(summary).toContain("Violated guarantees: none found\n")
-  expect(summary).toMatch(new RegExp(`Other unexpected results: 1 configuration, such as counter/row\n.*${reason}`))
+  expect(summary).toMatch(new RegExp(`Other unexpected results: counter/row\n.*${reason}`))
 })
 
 it("speaks of no guarantee in a suite that does not mark its lemmas", () => {
-  expect(changeSummary([counting("row", { safe: below(1) })], false, 80)).toMatch(/^Violated properties: safe\n/)
+  expect(changeSummary([counting("row", { safe: below(1) })], false, 80)).toMatch(
+    /^Violated properties: safe \(row\)\n/,
+  )
 })
