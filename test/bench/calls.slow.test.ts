@@ -4,10 +4,10 @@ import { expect, it } from "vitest"
 
 /** The function calls of each check. A commit that raises a number says why. */
 const RECORD = {
-  Sets: 11_712_686,
+  Sets: 11_185_692,
   Maps: 1_634_489,
   classes: 3_380_563,
-  processes: 1_430_584,
+  processes: 1_366_391,
   clock: 2_541_083,
   "step properties": 5_150_473,
   "message set": 2_425_954,
