@@ -57,9 +57,13 @@ describe("the documented subset", () => {
       const proofs = await proofsOf(handlers.map((handler, index) => nodeProof(`r${index}`, handler)).join(""))
       for (const proof of proofs) {
         const handler = handlers[Number(proof.name.slice(1))]
-        const values = await compare(proof, proof, replay.seed, models(24)).catch((cause: unknown) => {
-          throw new Error(handler, { cause: cause instanceof Refusals ? cause.all[0] : cause })
-        })
+        const comparing = (cases: number) =>
+          compare(proof, proof, replay.seed, cases).catch((cause: unknown) => {
+            throw new Error(handler, { cause: cause instanceof Refusals ? cause.all[0] : cause })
+          })
+        const few = await comparing(models(24))
+        // A handler may take no step in any of a few cases.
+        const values = few.length > 0 ? few : await comparing(24)
         expect({ handler, values }).not.toEqual({ handler, values: [] })
       }
     },
