@@ -75,6 +75,37 @@ const checkModel = async (
   }
 }
 
+/** The result of a cell, from that of its safety model and that of its progress model, if it has both. */
+const combined = (results: ReadonlyArray<CellResult>): CellResult => {
+  const [safety, progress] = results.map(({ search }) => search)
+  return {
+    search: safety === "exhaustive" && progress === "fuzzed" ? "mixed" : safety,
+    failures: results.flatMap(({ failures }) => failures),
+  }
+}
+
+/**
+ * The deterministic part of {@link checkCell}: the searches within the limits of states, without the walks that follow.
+ * A witness that an incomplete search has not reached is no failure.
+ */
+export const searchCell = async (matrix: FaultMatrix, cell: Cell): Promise<CellResult> => {
+  const models = modelsOf(matrix, cell)
+  if (models instanceof InvalidDefinition) throw models
+  const results: Array<CellResult> = []
+  for (const { limits: { maxStates }, model } of models) {
+    if (maxStates === 0) {
+      results.push({ search: "fuzzed", failures: [] })
+      continue
+    }
+    const { properties } = await Effect.runPromise(check(model, { maxStates, keepGoing: true, showsTraces }))
+    results.push({
+      search: properties.some(({ verdict }) => verdict === "incomplete") ? "fuzzed" : "exhaustive",
+      failures: properties.filter(({ verdict }) => verdict === "violated").map((one) => failureOf(model, one)),
+    })
+  }
+  return combined(results)
+}
+
 /** Searches a cell exhaustively if it is small, and otherwise fuzzes it. */
 export const checkCell = async (matrix: FaultMatrix, cell: Cell): Promise<CellResult> => {
   const assumptionFor = (property: string): number =>
@@ -100,9 +131,6 @@ export const checkCell = async (matrix: FaultMatrix, cell: Cell): Promise<CellRe
       results[index] = await checkModel({ model, limits: { ...limits, ...retry } }, mayFail)
     }
   }
-  const [safety, progress] = results.map(({ search }) => search)
-  return {
-    search: safety === "exhaustive" && progress === "fuzzed" ? "mixed" : safety,
-    failures: results.flatMap(({ failures }) => failures.map(attributed)),
-  }
+  const { failures, search } = combined(results)
+  return { search, failures: failures.map(attributed) }
 }

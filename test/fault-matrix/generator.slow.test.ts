@@ -4,7 +4,7 @@ import { faultMatrixSection } from "../../docs/generator/fault-matrix-section.ts
 import { stabilizing } from "../../spec/stabilization.ts"
 import { longTimeouts, machine, named, system } from "../../src/index.ts"
 import { cellName, cellsOf, environmentOf, includes } from "./cells.ts"
-import { checkCell } from "./check-cell.ts"
+import { checkCell, searchCell } from "./check-cell.ts"
 import { type Environment, type FaultMatrix, faultMatrix, WITNESS } from "./declaration.ts"
 import { cellRecord } from "./records.ts"
 
@@ -77,6 +77,15 @@ it.each([10_000, 0])("finds violations of safety and progress with a limit of %i
     .toEqual({ search: maxStates === 0 ? "fuzzed" : "exhaustive", failures: [] })
   expect(await failures("unordered + duplication", { limits })).toEqual({ once: "unexplained" })
   expect(await failures("unordered + loss", { limits })).toEqual({ answered: "unexplained", [WITNESS]: "unexplained" })
+})
+
+it("searches a cell without walks, and counts no witness that is beyond the limit as a failure", async () => {
+  expect(await searchCell(plain, cell("unordered + duplication")))
+    .toMatchObject({ search: "exhaustive", failures: [{ property: "once", kind: "violated" }] })
+  for (const maxStates of [0, 1]) {
+    expect(await searchCell({ ...plain, limits: { safety: { maxStates } } }, cell("unordered + duplication")))
+      .toEqual({ search: "fuzzed", failures: [] })
+  }
 })
 
 it("excuses only the properties and the faults that an assumption names", async () => {
