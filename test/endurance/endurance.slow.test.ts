@@ -1,7 +1,8 @@
 import { expect, it } from "vitest"
 import { withSubjects } from "../../src/system/process/subjects.ts"
+import { all } from "../support/replay.ts"
 import { protocols } from "./protocols/index.ts"
-import { scenariosOf } from "./scenarios.ts"
+import { FAULTLESS, scenariosOf } from "./scenarios.ts"
 import { shortOutages } from "./short-outages.ts"
 import { type Protocol, Trial } from "./trial.ts"
 
@@ -15,11 +16,17 @@ const withSubject = (row: Protocol, subject: string | undefined): Protocol => {
   return { ...row, system: { definition: { ...definition, processes } } }
 }
 
+const isLossyVariant = ({ variant }: Protocol): boolean => variant?.endsWith("lossy") === true
+
+/** While nothing is lost, a lossy variant takes the steps of the lossless one, and only omits its acknowledgements. */
+const distinctScenariosOf = (row: Protocol) =>
+  [...scenariosOf(row)].filter(([name]) => all || !isLossyVariant(row) || !FAULTLESS.has(name))
+
 it.each(titled(protocols))(
   "%s survives load and outages",
   (_, protocol) => {
     const { assumptions = [] } = protocol
-    const failures = [...scenariosOf(protocol)].flatMap(([scenario, play]) => {
+    const failures = distinctScenariosOf(protocol).flatMap(([scenario, play]) => {
       const trial = new Trial(protocol)
       play(trial)
       trial.finish()
@@ -46,7 +53,7 @@ it.each([
 const hasSubjects = ({ system }: Protocol) => system.definition.processes.some(({ process }) => process.subjectOf)
 
 /** Short outages need a network without loss, so a lossy variant would repeat the other one. */
-const superseding = protocols.filter((row) => hasSubjects(row) && !row.variant?.endsWith("lossy"))
+const superseding = protocols.filter((row) => hasSubjects(row) && !isLossyVariant(row))
 
 const WITHOUT_REQUESTS = new Set(["lock/leader-election", "replication/heartbeat"])
 

@@ -68,6 +68,9 @@ const overwrites: Scenario = (trial) => {
   }
 }
 
+/** The scenarios in which no message is lost, and no process crashes. */
+export const FAULTLESS: ReadonlySet<string> = new Set(["steady load", "slow links", "values are overwritten"])
+
 /** The scenarios that apply to a protocol, with their names. */
 export function* scenariosOf(protocol: Protocol): Generator<readonly [name: string, scenario: Scenario]> {
   const { hasValues, keepsHistory, roles, spare = [] } = protocol
