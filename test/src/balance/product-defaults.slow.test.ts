@@ -4,10 +4,13 @@ import { check } from "../../../model-check/check/check.ts"
 import { healthy, retrying, withHealthChecks } from "../../../spec/balance/index.ts"
 import { backends, healthCheck, outlierEjection, retryBudget, roundRobin } from "../../../src/balance/index.ts"
 import { type AnyModel, names } from "../../../src/index.ts"
+import { models } from "../../support/replay.ts"
+
+const WALKS = 50
 
 /** Checks by random simulation, because thresholds this high make the state space too large. */
-const simulate = (model: AnyModel) => {
-  const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 50, depth: 100, seed: 1 }))
+const simulate = (model: AnyModel, walks = models(WALKS)) => {
+  const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks, depth: 100, seed: 1 }))
   return [verdict, ...properties.filter((one) => one.verdict === "violated").map(({ name }) => name)]
 }
 const NO_VIOLATION = ["incomplete"]
@@ -40,6 +43,6 @@ describe("with the documented defaults of real products", () => {
     const system = retrying({ clients: names("c", 25), retries: 3, cancels: false, mayRetry: retryBudget(budget) })
     const atMost = (percent: number) => system.model({ loadAtRetry: system.loadAtRetry({ percent, minimum: 3 }) })
     expect(simulate(atMost(125))).toEqual(NO_VIOLATION)
-    expect(simulate(atMost(115))).toEqual(["violated", "loadAtRetry"])
+    expect(simulate(atMost(115), WALKS)).toEqual(["violated", "loadAtRetry"])
   })
 })

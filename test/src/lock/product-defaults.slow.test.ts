@@ -13,13 +13,18 @@ import {
   redlock,
   semaphore,
 } from "../../../src/lock/index.ts"
+import { models } from "../../support/replay.ts"
+
+/** Enough for `c1` to get each lock. */
+const MIN_WALKS = 15
 
 /**
  * Returns the overall verdict, and whether `c1` ever held the lock. Uses random simulation, because these durations
  * make the state space too large.
  */
 const simulate = (model: AnyModel) => {
-  const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 150, depth: 150, seed: 1 }))
+  const walks = Math.max(MIN_WALKS, models(150))
+  const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks, depth: 150, seed: 1 }))
   return [verdict, properties.find(({ name }) => name === "c1MayHold")?.verdict]
 }
 const NO_VIOLATION = ["incomplete", "holds"]

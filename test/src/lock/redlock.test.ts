@@ -12,6 +12,7 @@ import {
   redlockNode,
   type RedlockPersistence,
 } from "../../../src/lock/index.ts"
+import { models } from "../../support/replay.ts"
 import { slow } from "../../support/slow.ts"
 import { HandDriven } from "../hand-driven.ts"
 
@@ -198,7 +199,7 @@ describe("Redlock", () => {
     const system = lock(5, "delayedRestart", 1)
     const { exclusive } = mutualExclusion(system)
     const { verdict } = Effect.runSync(
-      check(system.model({ exclusive }), { search: "walk", walks: 200, depth: 60, seed: 1 }),
+      check(system.model({ exclusive }), { search: "walk", walks: models(200), depth: 60, seed: 1 }),
     )
     expect(verdict).toBe("incomplete")
   })

@@ -8,6 +8,7 @@ import { isSameValue } from "../../../../src/model/values/encoding.ts"
 import { isSameInOrder } from "../../../../src/model/values/insertion-order.ts"
 import { hasChanged } from "../../../../src/runtime/instances/real-step.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { models } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
 /** Random values of every kind that the encoding supports. */
@@ -73,7 +74,7 @@ describe("the encoding", () => {
       fc.property(value, value, (one, other) => {
         expect(encode(one) === encode(other)).toBe(equal(one, other))
       }),
-      { numRuns: 2_000 },
+      { numRuns: models(2_000) },
     )
     await fc.assert(fc.property(value, (one) => {
       expect(encode(shuffled(one))).toBe(encode(one))
@@ -86,7 +87,7 @@ describe("the encoding", () => {
         const [first, second] = [encode(one), encode(other)]
         expect(second.startsWith(first)).toBe(first === second)
       }),
-      { numRuns: 2_000 },
+      { numRuns: models(2_000) },
     )
   })
 
