@@ -3,6 +3,8 @@
  *
  * @module
  */
+import type { Granularity } from "../base/granularity.ts"
+import type { Session } from "../execution/execution.ts"
 import { findingsOfReplay } from "../result/findings.ts"
 import type { Findings } from "../result/result.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
@@ -31,21 +33,40 @@ const isExact = (replay: Replay, run: Run): boolean =>
   hasItsViolation(replay, run) && checksumOf(run) === replay.checksum &&
   (replay.signature === undefined || replay.signature === (run.signatures.at(-1) ?? 0) >>> 0)
 
+/** Runs the schedule of a token with a trace. There is no result if it does not fit. */
+const followed = async (session: Session, replay: Replay, granularity: Granularity): Promise<Executed | undefined> => {
+  const { plan, schedule } = replay
+  const tries = await retried(
+    () => plan ? replaySample(session, plan) : execute(session, following(schedule, []), true, undefined, granularity),
+    ({ run }) => hasItsViolation(replay, run),
+  )
+  return tries.findLast((executed) => fits(replay, executed))
+}
+
+/**
+ * Up to 0.20.0, the operations of a fiber with Effect's default scheduler were no steps, even those that lead to
+ * `simulationLayer`. A token does not say which numbering it has, so a replay tries both. A search cannot replace the
+ * second try: it bounds its preemptions, and so may miss a race that the token shows.
+ */
+const followedInEitherNumbering = async (session: Session, replay: Replay): Promise<Executed | undefined> => {
+  const { granularity } = replay
+  const present = await followed(session, replay, granularity)
+  if (granularity.fibers === "cooperative" || (present && hasItsViolation(replay, present.run))) return present
+  const earlier = await followed(session, replay, { ...granularity, sparesDefaultFibers: true })
+  return earlier && hasItsViolation(replay, earlier.run) ? earlier : present
+}
+
 /**
  * One attempt of a replay.
  *
  * @throws {@link Misfit}
  */
 export const replayed = async (progress: Progress, replay: Replay): Promise<Findings> => {
-  const [{ session }, { facts, granularity, plan, schedule }] = [progress, replay]
-  const tries = await retried(
-    () => plan ? replaySample(session, plan) : execute(session, following(schedule, []), true, undefined, granularity),
-    ({ run }) => hasItsViolation(replay, run),
-  )
-  const traced = tries.findLast((executed) => fits(replay, executed))
+  const { session } = progress
+  const traced = await followedInEitherNumbering(session, replay)
   if (traced === undefined) throw new Misfit()
   // No new token can name the steps of 0.7.0.
-  const token = facts.isLegacy || isExact(replay, traced.run) ? replay.token : tokenOf(session, traced.run)
+  const token = replay.facts.isLegacy || isExact(replay, traced.run) ? replay.token : tokenOf(session, traced.run)
   return findingsOfReplay(progress, traced, token)
 }
 

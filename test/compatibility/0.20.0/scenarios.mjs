@@ -1,5 +1,6 @@
 // The scenarios of replay-tokens.jsonl. Each notes what happens.
-import { Effect, Fiber, Ref, Semaphore } from "effect"
+import { Effect, Fiber, ManagedRuntime, Ref, Semaphore } from "effect"
+import { simulationLayer } from "../../../model-check/simulation/index.ts"
 
 export const afterLock = (note) => (world) => {
   let stock = 2
@@ -46,3 +47,30 @@ export const replies = (note) => (world) => {
   world.runFor(1_000)
   return () => Ref.getUnsafe(total) === 10
 }
+
+// The race needs a lost message, and a preemption between two callbacks. A search spends its budget on `render` first.
+const failures = (launch) => (note) => (world) => {
+  let count = 0
+  const api = world.remote("api", { send: async () => {} }, { ordered: true })
+  const step = Effect.sync(() => {})
+  const twice = (effect) => Effect.all([effect, effect], { concurrency: 2 })
+  const add = step.pipe(
+    Effect.map(() => count),
+    Effect.withSpan("read"),
+    Effect.map((read) => note(`counts ${count = read + 1}`)),
+  )
+  const render = twice(Effect.replicateEffect(step, 40))
+  const send = Effect.tryPromise(() => api.send()).pipe(
+    Effect.matchEffect({ onFailure: () => twice(add), onSuccess: () => render }),
+  )
+  world.process("sender", launch(send))
+  return () => count !== 1
+}
+
+export const failuresInProcess = failures((effect) => effect)
+
+export const failuresInRuntime = failures((effect) => () => ManagedRuntime.make(simulationLayer).runPromise(effect))
+
+export const failuresAfterOwnFiber = failures((effect) =>
+  Effect.andThen(Effect.promise(() => Effect.runPromise(Effect.replicateEffect(Effect.sync(() => {}), 10))), effect)
+)
