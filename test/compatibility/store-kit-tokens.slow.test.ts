@@ -60,3 +60,13 @@ it.each([
   expect([property, report.split("\n")[1], warnings]).toEqual([stored.property, stored.workload, undefined])
   expect(executions).toBe(1)
 })
+
+const localLocks = await import(new URL("0.20.0/local-locks.mjs", import.meta.url).href)
+
+it.each(storedBy<Omit<Stored, "times" | "workload">>("0.20.0", "local-lock-tokens"))(
+  "a lock's token of 0.20.0 keeps its violation once the subject declares inProcess: $subject",
+  async ({ property, replay, subject }) => {
+    const result = await localLocks[subject](kits, { inProcess: true }, { replay })
+    expect(result).toMatchObject({ verdict: "violated", property })
+  },
+)
