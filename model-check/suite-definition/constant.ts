@@ -138,10 +138,15 @@ const decoded = (ast: SchemaAST.AST, decode: Decode, value: unknown): ConstantRe
   return { refused: reasonOf(SchemaAST.toType(ast), value, error) }
 }
 
+/** All configurations of a suite share its Schemas, and the command generates code for each new decoder. */
+const validators = new WeakMap<ConstantSchema, Decode>()
+
+const validator = (schema: ConstantSchema): Decode =>
+  Schema.decodeUnknownExit(Schema.toType(schema).pipe(Schema.decodeTo(ConstantValue)))
+
 /** The reason why a constant cannot have this value, or `undefined` if it can. */
 export const validationError = (schema: ConstantSchema, value: unknown): string | undefined => {
-  const decode = Schema.decodeUnknownExit(Schema.toType(schema).pipe(Schema.decodeTo(ConstantValue)))
-  const found = decoded(schema.ast, decode, value)
+  const found = decoded(schema.ast, validators.getOrInsertComputed(schema, validator), value)
   return "refused" in found ? found.refused : undefined
 }
 
