@@ -15,12 +15,12 @@ describe.each(Object.entries(PLANS))("fuzzing %s with fast-check", (name, { dept
   it(`${fuzzedSize(suite)} satisfy ${fuzzedProperties(suite).join(", ")}, and reach every witness`, async () => {
     const { counterexample, unreached, walks } = await search(fuzzedModel(suite), {
       ...effort,
-      enough: RUNS,
+      enough: models(RUNS),
       shrinks: true,
     })
     expect(counterexample?.toString()).toBeUndefined()
     expect(unreached).toEqual([])
-    expect(walks).toBeGreaterThanOrEqual(RUNS)
+    expect(walks).toBeGreaterThanOrEqual(models(RUNS))
   })
 
   it("finds the shallowest bug that violates one of the fuzzed invariants", async () => {
