@@ -13,6 +13,7 @@ type Match = readonly [suite: Suite, name: string]
 /** The reference implementations whose common name is not their short name. It takes precedence over short names. */
 const COMMON_NAMES: ReadonlyMap<string, string> = new Map([
   ["2pc", "commit/two-phase-commit"],
+  ["3pc", "commit/three-phase-commit"],
   ["paxos", "consensus/single-decree-paxos"],
   ["raft", "replication/raft-cluster"],
 ])

@@ -29,6 +29,7 @@ it.each([
   ["raft", ["replication/raft-cluster"]],
   ["raft/leader-crashes", ["replication/raft-cluster"]],
   ["2pc", ["commit/two-phase-commit"]],
+  ["3pc", ["commit/three-phase-commit"]],
 ])("resolves the target %s", async (target, expected) => {
   expect(await selectedBy(target)).toEqual(expected)
 })
