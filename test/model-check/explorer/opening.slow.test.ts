@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { Explorer, type Scene } from "../../../model-check/explorer/explorer.ts"
+import { Explorer, type Scene, type StartingPoint } from "../../../model-check/explorer/explorer.ts"
 import { sizesOf } from "../../../model-check/explorer/limits.ts"
 import { openingOf, openingRun } from "../../../model-check/explorer/opening.ts"
 import type { ExplorerPath } from "../../../model-check/report/trace/explorer-path.ts"
@@ -8,8 +8,14 @@ import { CORE_PROTOCOLS } from "../../../model-check/suites/core-protocols.ts"
 import { suites } from "../../../model-check/suites/index.ts"
 import type { AnyModel } from "../../../src/index.ts"
 
-/** The explorer on a protocol's opening, or on another of its configurations. */
-const opened = async (name: string, other?: string, limit = {}) => {
+/** The starting points found so far. Each takes a search, and several tests share one. */
+const starts = new Map<string, Promise<StartingPoint>>()
+
+/**
+ * The explorer on a protocol's opening, or on another of its configurations. By default, the search has more time than
+ * on the site, since the machine may be busy.
+ */
+const opened = async (name: string, other?: string, limit: object = { maxSeconds: 600 }) => {
   const suite = suites.find((suite) => suite.name === name)!
   const { configuration, reaches } = other === undefined
     ? openingOf(suite)
@@ -24,7 +30,10 @@ const opened = async (name: string, other?: string, limit = {}) => {
       sizesOf(suite, constants),
     )
   const made = model(constants)
-  const start = await Effect.runPromise(openingRun(made, expected, reaches, explorerOf, limit))
+  const start = await starts.getOrInsertComputed(
+    JSON.stringify([name, other, limit]),
+    () => Effect.runPromise(openingRun(made, expected, reaches, explorerOf, limit)),
+  )
   const explorer = explorerOf(made)
   const find = (expression: string, from = start.way) => Effect.runPromise(explorer.find(from, { expression }))
   return { ...start, explorer, find, reaches }
@@ -45,8 +54,7 @@ const rowOf = (title: string): string => {
 
 describe.each(suites.map(({ name }) => name))("the opening of %s", (name) => {
   it("shows its run, and its example and every cell of its summary can be searched for", async () => {
-    // The search has more time than on the site, since the machine may be busy.
-    const { ahead, explorer, find, reaches, remark, way } = await opened(name, undefined, { maxSeconds: 600 })
+    const { ahead, explorer, find, reaches, remark, way } = await opened(name)
     const { error, example, lost, near, next, summary } = explorer.sceneAt(way)
     expect([error, lost, remark]).toEqual([undefined, undefined, undefined])
     expect(ahead !== undefined, "a run reaches the goal of the opening").toBe(reaches !== undefined)
@@ -165,8 +173,9 @@ describe("a search by the names of the tables", () => {
         [`[a1, a2].map((a) => a.vote).some((vote) => vote !== "none")`, "a1.vote !== null || a2.vote !== null"],
       ]
     ) {
-      expect(await find(shown)).toEqual({ way: expect.any(Array) })
-      expect(await find(shown)).toEqual(await find(stored))
+      const found = await find(shown)
+      expect(found).toEqual({ way: expect.any(Array) })
+      expect(found).toEqual(await find(stored))
     }
   })
 
@@ -182,10 +191,12 @@ describe("a search by the names of the tables", () => {
 
   it("finds a field of the summary, a tag, and a variable that is listed under its process", async () => {
     const { explorer, find } = await opened("replication/raft-cluster", "leader-crashes")
-    const end = async (expression: string) => {
-      const found = await find(expression)
-      return "none" in found ? found.none : explorer.sceneAt(found.way).steps
-    }
+    const ends = new Map<string, Promise<string | number>>()
+    const end = (expression: string) =>
+      ends.getOrInsertComputed(expression, async () => {
+        const found = await find(expression)
+        return "none" in found ? found.none : explorer.sceneAt(found.way).steps
+      })
     const same = [
       ["s2.term === 2", "s2.currentTerm === 2"],
       ["s2.term > s1.term", "s2.currentTerm > s1.currentTerm"],

@@ -145,16 +145,17 @@ describe("stepsOf", () => {
   slow("often lets a timer overtake the last of the messages that would cancel it", async () => {
     const network = unordered({ loss: "unbounded", duplication: "unbounded" })
     const lossy = twoPhaseCommit({ participants: 3, maxDecisionRequests: 2, network })
-    const late = (await fc.sample(stepsOf(lossy, "coordinator"), { seed: replay.seed, numRuns: 1_600 })).filter(
-      (steps) => {
-        const votes = steps.flatMap(({ event }) =>
-          event._tag === "Message" && event.message._tag === "Yes" ? [event.from] : []
-        )
-        return new Set(votes).size === 3 && !steps.at(-1)!.state.committed
-      },
-    )
-    // The mean is about 105, and the standard deviation 10.
-    expect(late.length).toBeGreaterThan(60)
+    let late = 0
+    const isRare = fc.property(stepsOf(lossy, "coordinator"), (steps) => {
+      const votes = steps.flatMap(({ event }) =>
+        event._tag === "Message" && event.message._tag === "Yes" ? [event.from] : []
+      )
+      if (new Set(votes).size === 3 && !steps.at(-1)!.state.committed) late++
+      return late <= 60
+    })
+    await runDetails(isRare, { seed: replay.seed, numRuns: 1_600, endOnFailure: true })
+    // In all 1,600 runs, the mean is about 105, and the standard deviation 10.
+    expect(late).toBeGreaterThan(60)
   })
 
   slow("shows a Paxos proposer two different votes for one ballot, the older one first", async () => {
@@ -164,7 +165,7 @@ describe("stepsOf", () => {
       network: unordered({ duplication: "unbounded" }),
     })
     const seen = { overruled: 0 }
-    const property = fc.property(stepsOf(duel, "p1"), (steps) => {
+    const isRare = fc.property(stepsOf(duel, "p1"), (steps) => {
       const messages = steps.flatMap(({ event }) => event._tag === "Message" ? [event.message] : [])
       for (const { message: accept } of steps.flatMap(({ sends }) => sends.slice(0, 1))) {
         if (accept._tag !== "Accept") continue
@@ -173,8 +174,9 @@ describe("stepsOf", () => {
         )
         if (first !== undefined && first.value !== accept.value) seen.overruled++
       }
+      return seen.overruled <= 3
     })
-    await fc.assert(property, { seed: replay.seed, numRuns: 600 })
+    await runDetails(isRare, { seed: replay.seed, numRuns: 600, endOnFailure: true })
     expect(seen.overruled).toBeGreaterThan(3)
   })
 
