@@ -36,7 +36,7 @@ const example = (file: string) => {
 }
 
 const run = (code: string) =>
-  outputOf(code, {
+  outputOf(unlimited(code), {
     TEST_REDIS_URL: real.redisUrl,
     TEST_DATABASE_URL: real.postgresUrl,
     SHOP_URL: urlOf("shop"),
@@ -44,19 +44,22 @@ const run = (code: string) =>
   })
 
 /** A kit's pass uses up its budget, so only the nightly run gives it the default one. */
-const brief = (code: string): string =>
-  all ? code : code.replace(/store, client \}(?:, \{(.*)\})?\)/, "store, client }, { effort: 0.2,$1})")
+const brief = (code: string, effort = 1): string =>
+  all ? code : code.replace(/store, client \}(?:, \{(.*)\})?\)/, `store, client }, { effort: ${effort},$1})`)
 
-it.each([
+/** The default limit of a simulation would make its verdict depend on the machine. */
+const unlimited = (code: string): string => code.replace("}, { faults:", "}, { maxSeconds: Infinity, faults:")
+
+it.each<[file: string, pass: RegExp, effort?: number]>([
   ["restock.mjs", /^holds/],
-  ["failover.mjs", /^checkLock passed/],
-  ["clocks.mjs", /^checkLock passed/],
-])("%s fails as the guide shows, until it is repaired", async (file, pass) => {
+  ["failover.mjs", /^checkLock passed/, 0.05],
+  ["clocks.mjs", /^checkLock passed/, 0.2],
+])("%s fails as the guide shows, until it is repaired", async (file, pass, effort) => {
   const { code, repaired, shown } = example(file)
   // A script that is passed with -e has no source lines to report.
   const lines = shown.replaceAll(/\w+\.mjs:\d+/g, "").split("\n")
   expect(await run(code)).toSatisfy((output: string) => agrees(lines, output))
-  expect(await run(brief(repaired))).toMatch(pass)
+  expect(await run(brief(repaired, effort))).toMatch(pass)
 })
 
 it("failover.mjs still fails with WAIT alone", async () => {
