@@ -11,7 +11,7 @@ import { describe, expect, it, onTestFinished } from "vitest"
 import { invalid } from "../../../model-check/simulation/base/simulation-error.ts"
 import { currentExecution } from "../../../model-check/simulation/execution/execution.ts"
 import { splitsWrites } from "../../../model-check/simulation/scheduling/facts.ts"
-import { long } from "../../support/slow.ts"
+import { long, longRows } from "../../support/slow.ts"
 import { useServers } from "../packages/seam/servers.ts"
 import {
   type Block,
@@ -217,18 +217,23 @@ describe("finds every outcome of random requests", () => {
       requests.flat().every(({ statements }) => statements.every((one) => statement.test(one)))
     )
 
+  type Row = readonly [name: string, programs: typeof small, witness?: string]
+
   // A single generator would need many long searches to reach all of these.
-  it.for<readonly [string, typeof small, string?]>([
-    ...Object.keys(THEMES).map((name) => [`the theme ${name}`, small.filter(({ theme }) => theme === name)] as const),
-    ...LEVELS.map((name) => [`the level ${name}`, withLevel(name)] as const),
-    ...DRIVERS.map((name) => [`the driver ${name}`, small.filter(({ driver }) => driver === name)] as const),
+  it.for<Row>([
     ["a held row lock", withLock(/ for update/)],
     ["a held advisory lock", withLock(/advisory/)],
-    ["a pool of one", small.filter(({ max }) => max === 1)],
+    [`the level ${LEVELS[1]}`, withLevel(LEVELS[1])],
     ["three requests", smallProgram({ count: 3 })],
-    ["an unreduced reference", small.filter(hasUnreducedReference)],
-    ["saved executions", small.filter((program) => !mayExhaustPool(program)), "saved executions"],
-    ["concurrent statements", small.filter(({ requests }) => demandOf(requests.flat()) > 1)],
+    ...longRows<Row>([
+      ...Object.keys(THEMES).map((name): Row => [`the theme ${name}`, small.filter(({ theme }) => theme === name)]),
+      ...[LEVELS[0], LEVELS[2]].map((name): Row => [`the level ${name}`, withLevel(name)]),
+      ...DRIVERS.map((name): Row => [`the driver ${name}`, small.filter(({ driver }) => driver === name)]),
+      ["a pool of one", small.filter(({ max }) => max === 1)],
+      ["an unreduced reference", small.filter(hasUnreducedReference)],
+      ["saved executions", small.filter((program) => !mayExhaustPool(program)), "saved executions"],
+      ["concurrent statements", small.filter(({ requests }) => demandOf(requests.flat()) > 1)],
+    ]),
     ["concurrent statements that exhaust the pool", exhaustingProgram.filter(mayExhaustPool)],
   ])("with %s", async ([, programs, witness = "several outcomes"]) => {
     await expect(checkRandomPrograms(programs, 2, [witness], casesOf)).resolves.toBeUndefined()
