@@ -24,6 +24,9 @@ beforeAll(() => void (pool = newPool()))
 
 const QUICK = { effort: 0.1 }
 
+/** A search that finds nothing uses up its budget. To pass, it must still reach every case and every fault. */
+const BRIEF = all ? QUICK : { effort: 0.03 }
+
 const reset = () => pool.query("delete from leases; delete from accounts; insert into accounts values (1, 0), (2, 0)")
 const balanceIn = async (db: Pool) =>
   Number((await db.query("select balance from accounts where id = 1")).rows[0].balance)
@@ -72,7 +75,7 @@ describe.each([["a Pool", () => pool], ["a URL", () => urlOf(pool)]])(
           },
           release: (client: Client) => client.end(),
         }),
-      }, QUICK)
+      }, BRIEF)
       expect(report).toMatch(/^\w+ passed.*\n {2}properties/)
     })
   },
@@ -124,7 +127,7 @@ it("warns of a deadlock that needs no fault, even if the code catches it", async
         },
       }),
     },
-    { ...QUICK, without: ["lost", "late", "crash"] },
+    { ...BRIEF, without: ["lost", "late", "crash"] },
   )
   expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["passed", ["deadlock"]])
 })
@@ -171,7 +174,7 @@ it.each<[string, StoreOptions, RegExp, number]>([
         release: (owner: string) => db.query("delete from leases where owner = $1", [owner]),
       }),
     },
-    { ...QUICK, without: ["pause"] },
+    { ...BRIEF, without: ["pause"] },
   )
   expect(report).toMatch(expected)
   expect((await pool.query("select from changes")).rowCount).toBe(changes)

@@ -85,13 +85,14 @@ it("shows isolated in a pass that has needed many executions on a server", async
       world.process(name, async () => {
         const redis = newRedis()
         for (let call = 0; call < 2; call++) await redis.get(name)
-        await new Promise(setImmediate)
+        // One more step takes the search just above the number that counts as many.
+        if (name === "a") await new Promise(setImmediate)
       })
     }
   }
   const advice = "{ isolated: true } needs far fewer executions"
-  const whole = await simulate(counting, { maxSeconds: 600 })
+  const whole = await simulate(counting, LIMITS)
   expect(whole).toMatchObject({ verdict: "holds", report: expect.stringContaining(advice) })
-  const reduced = await simulate(counting, { isolated: true })
+  const reduced = await simulate(counting, { ...LIMITS, isolated: true })
   expect(reduced).toMatchObject({ verdict: "holds", report: expect.not.stringContaining(advice) })
 })
