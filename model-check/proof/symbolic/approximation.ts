@@ -6,6 +6,7 @@
  * @module
  */
 import { isRegExp } from "node:util/types"
+import { annotation } from "./annotation.ts"
 import { type Callback, flatten, isList, list, partsOf, sampleOf, vague } from "./list.ts"
 import { type Body, type Exit, iterationOf } from "./loop.ts"
 import { activeTracking, alternatives, currentTracking, memoized, oneOf, untrackedRefusal } from "./nondeterminism.ts"
@@ -47,7 +48,7 @@ export const samplesOf = (parts: ReadonlyArray<Part>): Values =>
     .map((sample) => activeTracking().isUntrackedCommand(sample) ? UNTRACKED_COMMAND : sample)
 
 /** The samples of the lists that `listOf` has made. */
-const summaries = new WeakMap<object, Values>()
+const summaries = annotation<Values>()
 
 /** A list of any length whose elements are covered by the samples. */
 const listOf = (samples: Values, refusal = untrackedRefusal): object => {

@@ -50,12 +50,17 @@ export const keyOf = (template: Template): string => {
   }
 }
 
+type Leaf = Exclude<Template, { readonly kind: "struct" }>
+
 /** The constants and holes of a template, in order. */
-export const leavesOf = (template: Template): ReadonlyArray<Exclude<Template, { readonly kind: "struct" }>> =>
-  template.kind === "struct" ? template.fields.flatMap(([, field]) => leavesOf(field)) : [template]
+export const leavesOf = (template: Template, found: Array<Leaf> = []): ReadonlyArray<Leaf> => {
+  if (template.kind !== "struct") found.push(template)
+  else for (const [, field] of template.fields) leavesOf(field, found)
+  return found
+}
 
 export const holesOf = (template: Template): ReadonlyArray<Sort> =>
-  leavesOf(template).flatMap((leaf) => leaf.kind === "hole" ? [leaf.sort] : [])
+  leavesOf(template).filter((leaf) => leaf.kind === "hole").map(({ sort }) => sort)
 
 /** The number of arrays and records in a template. */
 export const addressesIn = (template: Template): number => leavesOf(template).filter((leaf) => "heap" in leaf).length
