@@ -11,6 +11,7 @@ import { currentExecution } from "../../../../model-check/simulation/execution/e
 import { simulate } from "../../../../model-check/simulation/index.ts"
 import type { Declared } from "../../../../model-check/simulation/remote/addresses.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { all } from "../../../support/replay.ts"
 
 type Statement = readonly [how: "read" | "write", table: number]
 
@@ -41,6 +42,9 @@ class Pool {
   }
 }
 
+/** A random program whose reduced search needs more is replaced by another. The large ones run nightly. */
+const MAX_EXECUTIONS = all ? 1_000 : 200
+
 /**
  * A process uses one connection for each list of statements.
  *
@@ -50,7 +54,7 @@ const search = async (
   size: number,
   processes: Array<Array<Array<Statement>>>,
   isolated: boolean,
-  { isConcurrent = false, maxExecutions = 1_000 } = {},
+  { isConcurrent = false, maxExecutions = MAX_EXECUTIONS } = {},
 ) => {
   const outcomes = new Set<string>()
   let hasWaited = false
@@ -102,8 +106,11 @@ const program = fc.array(blocks, { minLength: 2, maxLength: 3 }).filter((process
 
 it("finds every outcome of processes that share a pool of any size", async () => {
   const seen = { one: 0, exhausted: 0, ample: 0 }
+  // Only three processes can exhaust a pool of two, and few random programs have so many.
+  const crowded = fc.tuple(fc.constant(2), program.filter(({ length }) => length === 3))
+  const arbitrary = fc.tuple(fc.integer({ min: 1, max: 3 }), program)
   await fc.assert(
-    fc.property(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
+    fc.property(fc.oneof({ arbitrary, weight: 3 }, crowded), async ([size, processes]) => {
       const reduced = await search(size, processes, true)
       fc.pre(reduced.verdict === "holds")
       const full = await search(size, processes, false)
