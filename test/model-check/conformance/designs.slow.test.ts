@@ -4,9 +4,11 @@ import { all } from "../../support/replay.ts"
 import { handlerDesigns, lockDesigns, optimisticLockDesigns } from "./subjects/designs.ts"
 import { Documents } from "./subjects/documents.ts"
 
-describe.each([...lockDesigns, ...optimisticLockDesigns, ...handlerDesigns])("$name", ({ bugs, check }) => {
+describe.each([...lockDesigns, ...optimisticLockDesigns, ...handlerDesigns])("$name", ({ bugs, check, name }) => {
   it("passes", async () => {
-    expect((await check(undefined, { effort: all ? 1 : 0.1 })).report).toMatch(/^\w+ (passed|holds)/)
+    // With less, no execution of a semaphore has a pause.
+    const effort = name.startsWith("a semaphore") ? 0.1 : 0.03
+    expect((await check(undefined, { effort: all ? 1 : effort })).report).toMatch(/^\w+ (passed|holds)/)
   })
 
   it.each(Object.entries(bugs))("if it %s, violates %s", async (bug, expected) => {

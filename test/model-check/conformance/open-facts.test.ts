@@ -115,14 +115,14 @@ slowGroup("a kit asks", () => {
       },
       remote: { ordered: true },
     }
-    const result = await checkOptimisticLock(subject, { effort: 0.05 })
+    const result = await checkOptimisticLock(subject, QUICK)
     expect([result.verdict, ...failedFacts(result)]).toEqual(["incomplete", "sharedClient: noLostUpdate"])
     const { replay } = result.openFacts![0].result
     expect((await checkOptimisticLock({ ...subject, sharedClient: true }, { replay: replay! })).verdict).toBe(
       "violated",
     )
     expect((await checkOptimisticLock(subject, { replay: replay! })).report).toBe(result.openFacts![0].result.report)
-    const options = { effort: 0.05, replay: replay! }
+    const options = { ...QUICK, replay: replay! }
     expect((await checkOptimisticLock({ ...subject, sharedClient: false }, options)).verdict).toBe("passed")
     // After an edit, the whole search follows, and not only that with a shared client.
     const client = (db: ReturnType<typeof counter>) => ({

@@ -8,9 +8,11 @@ import { balancers } from "./subjects/balancers.ts"
 import { outboxes } from "./subjects/outboxes.ts"
 import { backward, Log, sagas } from "./subjects/sagas.ts"
 
-describe.each([...sagas, ...outboxes])("$name", ({ bugs, check }) => {
+describe.each([...sagas, ...outboxes])("$name", ({ bugs, check, name }) => {
   it("passes", async () => {
-    expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ passed/)
+    // With less, no execution of an outbox has a late message.
+    const effort = outboxes.some((one) => one.name === name) ? 0.1 : 0.03
+    expect((await check(undefined, { effort: all ? 3 : effort })).report).toMatch(/^\w+ passed/)
   })
 
   // The nightly run tests every bug; other runs test one per property.

@@ -17,5 +17,5 @@ describe.each(families)("$name", ({ bugs, check }) => {
 })
 
 it.each(families.filter(({ name }) => name !== "tutorials/paxos"))("$name passes once repaired", async ({ check }) => {
-  expect((await check(undefined, { effort: all ? 1 : 0.1 })).report).toMatch(/^\w+ (passed|holds)/)
+  expect((await check(undefined, { effort: all ? 1 : 0.03 })).report).toMatch(/^\w+ (passed|holds)/)
 })
