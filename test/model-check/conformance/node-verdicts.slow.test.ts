@@ -42,7 +42,10 @@ it.each([{}, { transactions: 1 }])("a pass of the commit kit with %o says that o
 })
 
 it("shows both votes of a Raft server that forgets its vote", async () => {
-  const { report } = await rafts[0].check("forgets whom it voted for")
+  // Finding and shrinking this execution takes seconds, so only the nightly run does it.
+  const replay =
+    "checkReplicatedStore//12::k9qk::5:3:1yr7h51:phrpns.4p9tyr.d2ivw5.1rgfyt9.mqg2iy.r2gkm1.rqq36v.5yhsef.13bx553.hifnpp.tgmip3.9yrzb.cqkox6.q9e45q.x70w6p.19ug6h7.ih286b.1srlcef.5jxqej.1soc760.xownuh.9pe4gz:10z74s5.0.0.0.0.0:11d690f"
+  const { report } = await rafts[0].check("forgets whom it voted for", all ? {} : { replay })
   const votes = Array.from(report.matchAll(/(n\d) → (n\d).*isGranted: true, term: (\d+)/g))
   const candidates = Map.groupBy(votes, ([, voter, , term]) => `${voter} ${term}`)
   expect([...candidates.values()].some((group) => new Set(group.map(([, , to]) => to)).size > 1)).toBe(true)

@@ -168,13 +168,18 @@ describe("write and sync", () => {
   const check = (options: NodeKitOptions, edit?: Edit) =>
     withProgram(python(SYNCING_PAXOS, edit), (node) => checkConsensus({ node }, { ...STRICT, ...options }))
 
+  /** Only the nightly run searches: `unsynced-writes` and `power-cut` find such bugs without the cost of a program. */
+  const searchOrReplay = (replay: string): NodeKitOptions => all ? {} : { replay }
+
   it("pass a program that waits for its syncs", async () => {
     expect((await check({ effort: all ? 0.2 : 0.01 })).report).toMatch(/ passed[^]*\d loss of unsynced writes/)
   })
 
   it("expose a program that votes before its sync, and show the lost write", async () => {
     const early: Edit = [/self.after_sync\(\[(send\(sender, "accepted".*)\]\)/, "self.after_sync([]); yield $1"]
-    const { property, replay, report } = await check({}, early)
+    const token =
+      "checkConsensus//12::7hu8::5:3:muf008:a5qkk5.pis2g1.dn1xxt.a12cdh.w9p4b5.6x4unn.jixx48.1dcspf7.2hwz46.8jklcy.15hemnj.5wi431:1n5c9nh.0.0.0.0.0.0.0:1rxlnup"
+    const { property, replay, report } = await check(searchOrReplay(token), early)
     expect(property).toBe("agreement")
     expect(report).toMatch(/; writes vote decree = [^]*crashes \(loses \d+ unsynced writes?: .*vote decree = /)
     expect((await check({ replay: replay! }, early)).report).toBe(report)
@@ -189,7 +194,9 @@ describe("write and sync", () => {
         return self.on_timeout(timer) if timer["name"].isdigit() else [json.loads(timer["name"])]
 `,
     ]
-    expect((await check({}, hasty)).report).toMatch(/agreement is violated[^]*disk of n\d slows down[^]*power cut at/)
+    const token = "checkConsensus//12::7hu8::5:3:1wq4mzm:bx85mk.arh82k.zkkvwx.28evgz:16tb8s4.0.0.0.2.1.0.1.0:ju1fb1"
+    const { report } = await check(searchOrReplay(token), hasty)
+    expect(report).toMatch(/agreement is violated[^]*disk of n\d slows down[^]*power cut at/)
   })
 
   it("are rejected outside a kit", async () => {
