@@ -13,6 +13,8 @@ interface Design {
   readonly retention?: number
   /** Whether a duplicate polls until there is a receipt. */
   readonly polls?: boolean
+  /** The milliseconds between its polls. */
+  readonly gap?: number
   /** The period of an interval that each server sets. */
   readonly interval?: number
   /** The period of an interval that the store sets, and which no crash ends. */
@@ -41,7 +43,7 @@ class Orders extends Documents<string> {
 const firstRequests = new Map<string, number>()
 
 const check = (
-  { claim, cleanup, interval, isInStore, isRacy, onRequest, polls, receipt, recovers, retention, work }: Design,
+  { claim, cleanup, gap, interval, isInStore, isRacy, onRequest, polls, receipt, recovers, retention, work }: Design,
   options?: KitOptions,
 ) =>
   checkIdempotency(
@@ -68,7 +70,7 @@ const check = (
             await db.put(key, value, { ttl: receipt * MINUTE })
             return value
           }
-          for (;; await sleep(100)) {
+          for (;; await sleep(gap ?? 100)) {
             const { value } = await db.get(key)
             if (value || !polls) return value || undefined
           }
@@ -93,7 +95,7 @@ it.each<[Design, KitOptions?]>([
   [{ claim: 30, receipt: 60, retention: 60, cleanup: 0.02 }],
   [{ claim: DAY / 2, receipt: DAY, retention: DAY, cleanup: 1 }],
   [{ claim: 30, receipt: 60, retention: 60, cleanup: 0.02, isInStore: true }],
-  [{ claim: 10, receipt: 20, retention: 20, polls: true }, { without: ["crash"], effort: 0.3 }],
+  [{ claim: 10, receipt: 20, retention: 20, polls: true, gap: 1_000 }, { without: ["crash"] }],
   [{ claim: 30, receipt: 60, retention: 60, interval: 0.1 }, { without: ["crash"] }],
 ])("blames a key that expires within the retention: %j", async (design, options) => {
   const { property, replay } = await check(design, options)

@@ -6,6 +6,7 @@ import { text } from "node:stream/consumers"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, describe, expect, it } from "vitest"
 import { type FetchHandler, simulate, type World } from "../../../../model-check/simulation/index.ts"
+import { all } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 import { bodyOf, listening, responseTo } from "../loopback.ts"
 import { logsOf } from "../outcomes.ts"
@@ -125,8 +126,11 @@ describe.each(STREAMS)("the streamed response of %s", (_, create) => {
         expect(report).toMatch(isolated ? /^holds/ : /^holds|2 deviations have passed/)
         return seen
       }
-      const expected = await outcomes(false, false)
-      expect(expected.size).toBe(5)
+      // At most one of the two requests fails, before or after its headers.
+      const expected = new Set(
+        ["fails", "headers,fails", "headers,ab"].flatMap((one) => [`${one};headers,ab`, `headers,ab;${one}`]),
+      )
+      if (all) expect(await outcomes(false, false)).toEqual(expected)
       for (const stateless of [false, true]) expect(await outcomes(true, stateless)).toEqual(expected)
     })
   })

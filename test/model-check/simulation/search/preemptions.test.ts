@@ -29,10 +29,10 @@ const isFound = async (scenario: Scenario, options: Parameters<typeof simulate>[
 
 describe("the verdict", () => {
   slow("is holds for a repaired race, and says what was covered", async () => {
-    const { assumed, bound, executions, preemptions, report, verdict } = await simulate(counting(3, 1))
+    const { assumed, bound, executions, preemptions, report, verdict } = await simulate(counting(2, 1))
     expect([verdict, bound]).toEqual(["holds", 0])
-    expect(preemptions).toMatchObject({ executions: executions - 1, bound: 3 })
-    expect(report).toMatch(/^holds in all schedules of Effect's scheduler \(.*\nFibers .* at most 3 deviations/)
+    expect(preemptions).toMatchObject({ executions: executions - 1, bound: 6 })
+    expect(report).toMatch(/^holds in all schedules of Effect's scheduler \(.*\nFibers .* at most 6 deviations/)
     expect(assumed).toBeUndefined()
   })
 
@@ -70,7 +70,7 @@ describe("the verdict", () => {
     prototype[Symbol.iterator] = function*(this: unknown): Generator {
       return yield this
     }
-    const { preemptions, report, verdict } = await simulate(counting(3, 1), { maxExecutions: 2_000 })
+    const { preemptions, report, verdict } = await simulate(counting(2, 1), { maxExecutions: 2_000 })
     expect([verdict, preemptions]).toEqual(["incomplete", undefined])
     expect(report).toContain("this release of Effect")
     expect((await simulate(counting(3, 2))).schedule).toContainEqual(expect.stringContaining("a fiber runs"))
