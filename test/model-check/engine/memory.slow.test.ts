@@ -217,7 +217,6 @@ describe("a large set", () => {
 
   it(
     "read by a thousand actions does not need a thousand paths per action",
-    { timeout: 60_000 },
     () => {
       const { distinct, peakMemoryBytes, verdict } = searched(1_000, "by name")
       expect({ distinct, verdict }).toEqual({ distinct: 1_001, verdict: "holds" })

@@ -162,13 +162,13 @@ describe("a system is unaffected by the names of its processes and observed fiel
       const expected = found(talk("p", "q", "field", order))
       it.each(ODD)("%s", (name) => {
         expect(found(talk(name, "q", name, order))).toEqual(expected)
-      }, 60_000)
+      })
     })
   }
 
   it("where both processes have odd names", () => {
     expect(found(talk("remove", "add", "constructor", "fifo"))).toEqual(found(talk("p", "q", "field", "fifo")))
-  }, 60_000)
+  })
 })
 
 describe("a history is unaffected by naming a client", () => {

@@ -9,4 +9,4 @@ it("has the constants and structs that the engine has", () => {
 
 it("matches the output of `npm run build:kernel`", () => {
   expect(readFileSync(ROOT + BINARY, "utf8")).toBe(kernelModule())
-}, 120_000)
+})

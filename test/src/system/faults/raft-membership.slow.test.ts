@@ -158,13 +158,13 @@ const found = (waits: boolean) => {
   return [result?.verdict, result?.trace && result.trace.steps.length - 1]
 }
 
-it("two successive leaders commit conflicting logs, with at most one down at a time", { timeout: 120_000 }, () => {
+it("two successive leaders commit conflicting logs, with at most one down at a time", () => {
   // `s1` appends its change, which is not replicated. `s2` stands, gets the votes of s3 and s4 (4 steps), and appends
   // its own change, which s4 acknowledges: two of the remaining three. That takes 9 steps. Then `s1` learns of term 2,
   // stands in term 3, is elected by s3 (a majority of *its* three members), and replicates its log there: 6 steps.
   expect(found(false)).toEqual(["violated", 15])
 })
 
-it("holds if a leader waits until an entry of its own term is committed", { timeout: 120_000 }, () => {
+it("holds if a leader waits until an entry of its own term is committed", () => {
   expect(found(true)).toEqual(["holds", undefined])
 })
