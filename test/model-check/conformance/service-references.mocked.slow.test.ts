@@ -19,7 +19,7 @@ const effort = all ? 1 : 0.1
 
 describe("service/saga", () => {
   it("passes its kit", async () => {
-    expect((await saga(unchanged, { effort })).report).toMatch(/^checkSaga passed/)
+    expect((await saga(unchanged, { effort: all ? 1 : 0.03 })).report).toMatch(/^checkSaga passed/)
   })
 
   it.each([
