@@ -18,12 +18,13 @@ describe.each([...lockDesigns, ...optimisticLockDesigns, ...handlerDesigns])("$n
   })
 })
 
-// A rival arrives between the step down and the next call of `isHeld` only with the full budget.
+// A rival arrives between the step down and the next call of `isHeld` only with a large budget for lost messages.
 it.each(["a synchronous", "an asynchronous"])(
   "does not blame a holder with %s isHeld for stepping down",
   async (kind) => {
     const { check } = lockDesigns.find(({ name }) => name.startsWith(`a lock with ${kind} isHeld`))!
-    expect((await check(undefined)).verdict).toBe("passed")
+    const options = all ? {} : { effort: 0.15, without: ["late", "pause", "crash"] } as const
+    expect((await check(undefined, options)).verdict).toBe("passed")
   },
 )
 
