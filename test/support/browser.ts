@@ -84,7 +84,10 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> 
       return result.value
     }
     const until: Page["until"] = async (expression) => {
-      while (await value(expression).catch(() => false) !== true) await setTimeout(20)
+      // Each poll keeps three processes busy, so a long wait polls less often.
+      for (let delay = 20; await value(expression).catch(() => false) !== true; delay = Math.min(100, delay + 2)) {
+        await setTimeout(delay)
+      }
     }
     return await use({
       value,

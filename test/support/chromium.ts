@@ -33,6 +33,20 @@ export const executable = (path = process.env["PATH"] ?? "", elsewhere = INSTALL
   throw new Error(`The browser tests need Chromium or Chrome, and neither was found. Install it with: ${command}`)
 }
 
+/**
+ * Even a headless browser renders its toolbar and its address suggestions as web pages, and keeps a spare renderer.
+ * That takes almost half of its CPU time. A browser ignores a feature that it does not know.
+ */
+const UNUSED_FEATURES = [
+  "InitialWebUI",
+  "PreloadTopChromeWebUI",
+  "SpareRendererForSitePerProcess",
+  "WebUIOmniboxAimPopup",
+  "WebUIOmniboxFullPopup",
+  "WebUIOmniboxPopup",
+  "WebUIReloadButton",
+]
+
 /** Flags for headless operation without background network traffic. */
 export const FLAGS = [
   "--headless",
@@ -42,6 +56,7 @@ export const FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
+  `--disable-features=${UNUSED_FEATURES.join()}`,
   // Chromium's sandbox does not work as root.
   ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
 ]
