@@ -53,9 +53,7 @@ it.each(suites.filter(({ name }) => name in PLANS))("the starter of $name finds 
   const open = new Map(bugs.map((row) => [row, "no output differs"]))
   for (const seed of SEEDS) {
     const starter = await loadStarter(name, seed, all ? Infinity : runsInCi)
-    const { definition, rejects } = starter
-    const balancer = name.endsWith("round-robin") ? roundRobin : uniformRandom
-    expect(await rejects(definition === undefined ? balancerPort(balancer) : systemPort(definition))).toBe(false)
+    const { accepts, definition, rejects } = starter
     for (const output of definition === undefined ? [] : ["sends", "replies", "timers"]) {
       expect(await rejects(systemPort(definition!, { [output]: null })), `a port without ${output}`).toBe(true)
     }
@@ -66,6 +64,9 @@ it.each(suites.filter(({ name }) => name in PLANS))("the starter of $name finds 
         open.set(row, String(error))
       }
     }
+    // This comes last, so that it covers every run that has exposed a bug.
+    const balancer = name.endsWith("round-robin") ? roundRobin : uniformRandom
+    expect(await accepts(definition === undefined ? balancerPort(balancer) : systemPort(definition))).toBe(true)
     if (open.size === 0) break
   }
   const misses = Array.from(open, ([row, reason]) => `${nameOf(row)}: ${reason}`)
