@@ -20,6 +20,7 @@ import { PLANS } from "../../fuzz/references.ts"
 import { naiveProcess } from "../../support/naive-process.ts"
 import { all, models, replay } from "../../support/replay.ts"
 import { runDetails } from "../../support/run-details.ts"
+import { long } from "../../support/slow.ts"
 
 // A row exposes only its model, so its systems are recorded as it builds them.
 vi.mock("../../../src/system/system.ts", { spy: true })
@@ -33,6 +34,22 @@ const PROTOCOLS = suites.filter(({ name }) => name in PLANS && !name.startsWith(
 const SAMPLES: Record<string, ReadonlyArray<string>> = {
   "consensus/multi-paxos": ["sabotage-promise-broken"],
   "replication/raft-cluster": ["sabotage-any-log-wins"],
+}
+
+/** Only the long run measures the rates on all bugs of the other protocols. Every run tries these. */
+const EXAMPLES: Record<string, ReadonlyArray<string>> = {
+  "commit/two-phase-commit": ["sabotage-hasty-answer", "sabotage-silent-restart"],
+  "consensus/single-decree-paxos": ["sabotage-ballot-repeated", "sabotage-silent-refusal"],
+  "lock/optimistic-lock": ["sabotage-stale-retry", "sabotage-same-version"],
+  "lock/pessimistic-lock": ["sabotage-given-twice", "sabotage-mute-server"],
+  "replication/redundant-workers": ["sabotage-not-restarted", "sabotage-timeout-is-done"],
+  "replication/failover": ["sabotage-numbers-reused", "sabotage-deaf-joiner-stays"],
+  "service/idempotency-key": ["sabotage-keys-not-scoped", "sabotage-not-compared"],
+  "service/transactional-outbox": ["sabotage-order-then-event", "sabotage-event-then-order"],
+  "service/saga": ["sabotage-exception-drops-request", "sabotage-never-undone"],
+  "service/circuit-breaker": ["sabotage-ids-reused"],
+  "service/retry-budget": ["sabotage-sample-sent"],
+  "service/deadline": ["sabotage-first-caller-served"],
 }
 
 /** The bugs that are seeded through an option: the row with the correct system, and the affected processes. */
@@ -128,13 +145,15 @@ const searchFor = async (suite: Suite, row: Row) => {
   return { name: `${suite.name}/${row.name}${broken.length === 0 ? " (add it to TWINS)" : ""}`, found }
 }
 
-it.each(PROTOCOLS.filter(({ name }) => name in SAMPLES))("100 runs find the sampled bugs of $name", async (suite) => {
-  const bugs = await Array.fromAsync(bugsOf(suite), (row) => searchFor(suite, row))
-  const found = bugsOf(suite).filter((_, index) => bugs[index].found.has("output"))
-  expect(new Set(found.map(({ name }) => name))).toEqual(new Set(SAMPLES[suite.name]))
+it.each(Object.entries({ ...SAMPLES, ...EXAMPLES }))("100 runs find the sampled bugs of %s", async (target, sample) => {
+  const suite = PROTOCOLS.find(({ name }) => name === target)!
+  const rows = bugsOf(suite).filter(({ name }) => sample.includes(name))
+  const bugs = await Array.fromAsync(rows, (row) => searchFor(suite, row))
+  const found = rows.filter((_, index) => bugs[index].found.has("output"))
+  expect(new Set(found.map(({ name }) => name))).toEqual(new Set(sample))
 })
 
-it("100 runs find 90 % of the seeded bugs by whole steps, and 75 % by sends and replies", async () => {
+long("100 runs find 90 % of the seeded bugs by whole steps, and 75 % by sends and replies", async () => {
   const rows = PROTOCOLS.filter(({ name }) => !(name in SAMPLES))
     .flatMap((suite) => bugsOf(suite).map((row) => ({ suite, row })))
   const bugs = await Array.fromAsync(rows, ({ row, suite }) => searchFor(suite, row))
