@@ -40,8 +40,12 @@ describe.concurrent("on a terminal", () => {
     )
   })
 
+  const SEEDED = ["check", "two-phase/sabotage-one-missing-2-rms"]
+  let uncoloured: Promise<string> | undefined
+  const withoutColours = () => uncoloured ??= onTerminal(SEEDED, "2>/dev/null")
+
   it("shows a readable result without colours", async () => {
-    const sent = await onTerminal(["check", "two-phase/sabotage-one-missing-2-rms"], "2>/dev/null")
+    const sent = await withoutColours()
     expect(sent).not.toContain(ESC)
     expect(sent.replaceAll("\r", "")).toMatch(
       /^tla\/two-phase\/sabotage-one-missing-2-rms with rms=2\n {2}Seeded bug: [^]*\n {2}violated {3}consistent \(always for rm1: rm2, rm2: rm1, 5 steps\)\n {4}Expected: .*\n {4}0 {2}All resource managers are working\.\n/,
@@ -49,11 +53,7 @@ describe.concurrent("on a terminal", () => {
   })
 
   it("prints the same text with and without colours", async () => {
-    const args = ["check", "two-phase/sabotage-one-missing-2-rms"]
-    const [coloured, plain] = [
-      await onTerminal(args, "2>/dev/null", { colour: true }),
-      await onTerminal(args, "2>/dev/null"),
-    ]
+    const [coloured, plain] = [await onTerminal(SEEDED, "2>/dev/null", { colour: true }), await withoutColours()]
     expect(coloured).toContain(`${ESC}[32mviolated  ${ESC}[39m`)
     const untimed = (text: string) => visible(text).replaceAll(/[\d.]+ (s|[KM]iB)/g, "#")
     expect(untimed(coloured)).toBe(untimed(plain))

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { touchstone } from "../../touchstone.ts"
+import { run } from "../in-process.ts"
 
 const file = "test/model-check/fixtures/constants.ts"
 
@@ -30,7 +31,7 @@ it.each([
   ["explore", `${file}/unused`, "--no-open"],
   ["judge", "package.json", "--as", `${file}/unused`],
 ])("%s rejects a setting that the named row does not use", async (...words) => {
-  const { status, stderr } = await touchstone(...words, "--set", "step=2")
+  const { status, stderr } = await run(...words, "--set", "step=2")
   expect(stderr).toContain("steps/unused does not use step")
   expect(status).toBe(2)
 })
@@ -49,5 +50,5 @@ it("resumes a checkpoint that was written with an unused setting", async () => {
 
 it.each([["explore", file, "--no-open"], ["judge", "package.json", "--as", file]])(
   "%s offers names that it accepts",
-  async (...words) => expect((await touchstone(...words)).stderr).toContain(`: ${file}/steps/eager, `),
+  async (...words) => expect((await run(...words)).stderr).toContain(`: ${file}/steps/eager, `),
 )
