@@ -106,7 +106,7 @@ const program = fc.array(blocks, { minLength: 2, maxLength: 3 }).filter((process
 
 it("finds every outcome of processes that share a pool of any size", async () => {
   const seen = { one: 0, exhausted: 0, ample: 0 }
-  // Only three processes can exhaust a pool of two, and few random programs have so many.
+  // It takes three processes to exhaust a pool of two, and few random programs have three.
   const crowded = fc.tuple(fc.constant(2), program.filter(({ length }) => length === 3))
   const arbitrary = fc.tuple(fc.integer({ min: 1, max: 3 }), program)
   await fc.assert(
