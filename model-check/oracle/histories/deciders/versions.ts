@@ -52,7 +52,7 @@ export class Versions {
   readonly blockOf: Array<VersionBlock | undefined>
   readonly low: Float64Array
   readonly high: Float64Array
-  /** The query whose result gives it its ranks, or -1 if its own does. */
+  /** The entry whose result gives it its ranks, or -1 if its own does. */
   readonly #shownBy: Int32Array
 
   constructor(entries: ReadonlyArray<Entry>, reading: Reading) {
@@ -86,9 +86,12 @@ export class Versions {
     this.#shownBy[entry] = shownBy
   }
 
-  /** Adds the queries that give some entries their ranks, so that a conflict needs no other result. */
+  /** Adds the results that give some entries their ranks, so that a conflict needs no other result. */
   withEvidence(entries: ReadonlyArray<number>): ReadonlyArray<number> {
-    return [...new Set([...entries, ...entries.map((entry) => this.#shownBy[entry]).filter((query) => query >= 0)])]
+    const all = new Set(entries)
+    // Iteration includes the elements that it adds, which may need evidence too.
+    for (const entry of all) if (this.#shownBy[entry] >= 0) all.add(this.#shownBy[entry])
+    return [...all]
   }
 
   /** The members of a block, by their highest ranks. The predecessors of each member are a prefix of that list. */

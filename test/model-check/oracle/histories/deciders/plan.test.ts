@@ -352,3 +352,31 @@ it.each<[title: string, object: JudgedObject, calls: ReadonlyArray<Call>]>([
     expect(seen).not.toEqual({})
   }
 })
+
+const append = (value: number, offset?: number) =>
+  [{ _tag: "Append", value }, offset === undefined ? undefined : { _tag: "AppendOk", offset }] as const
+const read = (from: number, ...values: Array<number>) => [{ _tag: "Read", from }, { _tag: "ReadOk", values }] as const
+
+it.each(
+  [
+    ["starts at the first entry", [["a", append(0, 0)], ["b", append(1, 1)], ["c", append(2, 2)], ["b", read(-1, 0)]]],
+    ["shows the offset of another append", [
+      ["a", append(0, 1)],
+      ["b", append(1, 2)],
+      ["b", append(2)],
+      ["c", append(3, 3)],
+      ["c", append(4, 4)],
+      ["d", read(-2, 2, 0)],
+    ]],
+  ] as const,
+)("a core has the result that locates a read from the end of a log, if that read %s", (_, calls) => {
+  const history = calls.map(([process, [operation, result]], at): Operations[number] => ({
+    process,
+    operation,
+    invoked: 2 * at,
+    outcome: result === undefined ? { _tag: "Unknown" } : { _tag: "Ok", at: 2 * at + 1, result },
+  }))
+  const seen = {}
+  agreesWith(naiveFor("sequential"), "sequential", seen)({ history, object: appendLog() })
+  expect(seen).toHaveProperty(["versionsInProgramOrder refutes"])
+})
