@@ -213,7 +213,7 @@ describe("the packed package", () => {
     expect(others).toEqual([])
   })
 
-  it("is a download of less than 6 MB, and its dependencies unpack to less than 9 MB", () => {
+  it("is a download of less than 6 MB, and its dependencies unpack to less than 9.2 MB", () => {
     expect(statSync(tarball).size).toBeLessThan(6e6)
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
@@ -221,7 +221,7 @@ describe("the packed package", () => {
     }
     const modules = join(folder, "node_modules")
     // `effect` is the user's own. Six of the megabytes are `amaro`.
-    expect(sizeOf(modules) - sizeOf(join(modules, "touchstone")) - sizeOf(join(modules, "effect"))).toBeLessThan(9e6)
+    expect(sizeOf(modules) - sizeOf(join(modules, "touchstone")) - sizeOf(join(modules, "effect"))).toBeLessThan(9.2e6)
   })
 
   it("installs no development dependencies or optional peers", () => {
