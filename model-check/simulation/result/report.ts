@@ -184,8 +184,16 @@ export interface Reported extends Pick<Findings, "excused" | "isSuspect" | "pass
   readonly result: SimulationResult
 }
 
-/** Adds the report to the result. */
-export const reported = (findings: Findings): Reported => {
-  const report = legible([...linesOf(findings), ...(findings.notes ?? []).map(lineOf)].join("\n"))
+/**
+ * Adds the report to the result.
+ *
+ * @param printed - turns the result's replay token into the one that the report shows.
+ */
+export const reported = (findings: Findings, printed = (token: string): string => token): Reported => {
+  const { replay } = findings.result
+  const shown = replay === undefined
+    ? findings
+    : { ...findings, result: { ...findings.result, replay: printed(replay) } }
+  const report = legible([...linesOf(shown), ...(findings.notes ?? []).map(lineOf)].join("\n"))
   return { ...findings, result: { ...findings.result, report } }
 }

@@ -122,6 +122,24 @@ describe("the report of a violation", () => {
     expect(await checkSize(101, replay)).toMatchObject({ verdict: "holds", ...stale })
   })
 
+  it("prints only tokens that the kit accepts, also if a replay finds another violation", async () => {
+    const check = (property: string, replay?: string) =>
+      runKit(KIT, settingsOf("checkSize", { ...replay && { replay } }), {
+        scenario: (world) => {
+          const db = world.remote("db", store())
+          // The other violation takes more steps, so the token does not fit.
+          for (const name of property === "small" ? ["a"] : ["b", "c"]) world.process(name, () => db.get("x"))
+          return () => world.fail(property, "it fails")
+        },
+        options: { maxTotalSteps: 100 },
+        workloads: "one",
+      })
+    const { report } = await check("other", (await check("small")).replay)
+    expect(report).toContain("another violation")
+    const [, printed] = /replay: "(.*?)"/.exec(report)!
+    expect(await check("other", printed)).toMatchObject({ verdict: "violated", property: "other" })
+  })
+
   slow("has the fewest backends that show a balancer's bug", async () => {
     const { report } = await ring.check("awaits between reading and moving the cursor")
     expect(report).toContain("create(a: weight 1, b: weight 1)")
