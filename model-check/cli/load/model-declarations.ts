@@ -96,6 +96,8 @@ export class ModelDeclarations {
     const values = new Map(statements.flatMap(declarationsOf))
     const exported = new Map<string, string>()
     const imported = new Map<string, () => boolean>()
+    /** The specifier of each namespace import. */
+    const namespaces = new Map<string, string>()
     for (const node of statements) {
       for (const [name] of declarationsOf(node)) {
         if (node.type === "ExportNamedDeclaration") exported.set(name, name)
@@ -104,6 +106,7 @@ export class ModelDeclarations {
       if (!("specifiers" in node)) continue
       for (const one of node.specifiers) {
         if (one.type === "ExportSpecifier") exported.set(nameOf(one.local), nameOf(one.exported))
+        else if (one.type === "ImportNamespaceSpecifier") namespaces.set(one.local.name, String(node.source?.value))
         else {
           const name = one.type === "ImportSpecifier" ? nameOf(one.imported) : "default"
           imported.set(one.local.name, () => this.#isImported(file, String(node.source?.value), name))
@@ -126,9 +129,11 @@ export class ModelDeclarations {
           const name = callee.type === "Identifier" ? callee.name : ""
           // Other libraries have a function `model` too, which takes a name first.
           if (name === "model") return node.arguments[0]?.type !== "Literal"
-          return callee === node.callee
-            ? nameYields(name)
-            : /^(?:map|flatMap)$/.test(name) && node.arguments.some(yields)
+          if (node.callee.type !== "MemberExpression") return nameYields(name)
+          const { object } = node.callee
+          const specifier = object.type === "Identifier" ? namespaces.get(object.name) : undefined
+          return specifier !== undefined && this.#isImported(file, specifier, name) ||
+            /^(?:map|flatMap)$/.test(name) && node.arguments.some(yields)
         }
         case "Identifier":
           // A model that is exported under its own name is judged under that name.

@@ -22,6 +22,8 @@ it.each([
   ["one", `import { variant as changed } from "touchstone"\nconst one = changed(base, {})`],
   ["one", `import { lamp } from "./index.ts"\nconst one = lamp(60)`],
   ["one", `import { bulb } from "./index.ts"\nconst one = [60].flatMap((watts) => [bulb(watts)])`],
+  ["one", `import * as lamps from "./index.ts"\nconst one = lamps.bulb(60)`],
+  ["one", `import * as T from "touchstone"\nconst one = T.variant(base, {})`],
   ["line 2", "const size = 1\nbank(size).model({})"],
   ["default", "const one = model({})\nexport default { one }"],
 ])("finds %s in %j", (name, text) => {
@@ -34,6 +36,7 @@ it.each([
   `export const user = mongoose.model("User", schema)`,
   `import { view } from "./missing.ts"\nexport const page = () => view(state)`,
   `import { label } from "./index.ts"\nconst one = label()`,
+  `import * as lamps from "./index.ts"\nconst one = lamps.label()`,
   "export const loop = () => loop()",
   "export default function one() { return model({}) }\nawait holds(one())",
   "// const one = model({})",
