@@ -130,10 +130,10 @@ export class ModelDeclarations {
           // Other libraries have a function `model` too, which takes a name first.
           if (name === "model") return node.arguments[0]?.type !== "Literal"
           if (node.callee.type !== "MemberExpression") return nameYields(name)
-          const { object } = node.callee
-          const specifier = object.type === "Identifier" ? namespaces.get(object.name) : undefined
-          return specifier !== undefined && this.#isImported(file, specifier, name) ||
-            /^(?:map|flatMap)$/.test(name) && node.arguments.some(yields)
+          if (/^(?:map|flatMap)$/.test(name)) return node.arguments.some(yields)
+          const { computed, object } = node.callee
+          const specifier = object.type === "Identifier" && !computed ? namespaces.get(object.name) : undefined
+          return specifier !== undefined && this.#isImported(file, specifier, name)
         }
         case "Identifier":
           // A model that is exported under its own name is judged under that name.

@@ -88,7 +88,9 @@ export const placeInLog: Placing = (versions, own) => {
     const start = startOf(read, byValue)
     if (start === undefined) return false
     const end = start + values.length
-    const evidence = read.from < 0 && values.length === -read.from ? slots.get(end - 1)!.shownBy : undefined
+    // A read from the end shows its own start only if the log was too short to fill it.
+    const isPlacedByAppend = read.from < 0 && values.length === -read.from
+    const evidence = isPlacedByAppend ? slots.get(end - 1)!.shownBy : undefined
     // An empty read shows only that the log was no longer than its offset.
     versions.place(entry, block, values.length === 0 ? 0 : 2 * end + 1, 2 * end + 1, evidence)
     if (values.length === 0) continue

@@ -37,6 +37,7 @@ it.each([
   `import { view } from "./missing.ts"\nexport const page = () => view(state)`,
   `import { label } from "./index.ts"\nconst one = label()`,
   `import * as lamps from "./index.ts"\nconst one = lamps.label()`,
+  `import * as lamps from "./index.ts"\nconst bulb = "label"\nconst one = lamps[bulb]()`,
   "export const loop = () => loop()",
   "export default function one() { return model({}) }\nawait holds(one())",
   "// const one = model({})",
