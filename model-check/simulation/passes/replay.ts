@@ -57,13 +57,27 @@ const followedInEitherNumbering = async (session: Session, replay: Replay): Prom
 }
 
 /**
+ * Up to 0.20.0, `WAITAOF` went to the real server, where it timed out. A token does not say that either. The second try
+ * counts only if it is exactly the recorded execution, since the missing replica could also fail a repaired program.
+ */
+const followedWithEitherAofWait = async (session: Session, replay: Replay): Promise<Executed | undefined> => {
+  const { knowledge } = session.fixture
+  const present = await followedInEitherNumbering(session, replay)
+  if (!knowledge.facts.usesAofWait || (present && hasItsViolation(replay, present.run))) return present
+  knowledge.learn({ hasRealAofWait: true })
+  const earlier = await followedInEitherNumbering(session, replay)
+    .finally(() => knowledge.learn({ hasRealAofWait: false }))
+  return earlier && isExact(replay, earlier.run) ? earlier : present
+}
+
+/**
  * One attempt of a replay.
  *
  * @throws {@link Misfit}
  */
 export const replayed = async (progress: Progress, replay: Replay): Promise<Findings> => {
   const { session } = progress
-  const traced = await followedInEitherNumbering(session, replay)
+  const traced = await followedWithEitherAofWait(session, replay)
   if (traced === undefined) throw new Misfit()
   // No new token can name the steps of 0.7.0.
   const token = replay.facts.isLegacy || isExact(replay, traced.run) ? replay.token : tokenOf(session, traced.run)

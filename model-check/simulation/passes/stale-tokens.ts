@@ -1,8 +1,8 @@
 /**
  * Opens a replay token whose schedule no longer exists or fails, because the scheduler or the scenario has changed. The
  * search then runs again, and starts from the token's faults, workload and deviations. It looks for the violation that the
- * token names. So no release needs to imitate the scheduler of an earlier one, except as the fact `isLegacy` and the
- * granularity's `sparesDefaultFibers` say.
+ * token names. So no release needs to imitate the scheduler of an earlier one, except as the facts `isLegacy`,
+ * `hasRealWait` and `hasRealAofWait`, and the granularity's `sparesDefaultFibers` say.
  *
  * The releases up to 0.18.0 guessed how long time runs in a scenario without `world.runFor`. Such a token implies a
  * time, which the search uses too.

@@ -9,8 +9,9 @@
 import { counted } from "../../report/text/count.ts"
 import type { Actor, Lane, PendingMessage } from "../base/actor.ts"
 import type { Controller } from "../remote/controller.ts"
+import type { Facts } from "../scheduling/facts.ts"
 import type { Replicated } from "../scheduling/failovers.ts"
-import { nameOf, waitOf } from "./commands.ts"
+import { nameOf, simulatedWaitOf } from "./commands.ts"
 import type { Command } from "./driver.ts"
 import type { Scripts } from "./scripts.ts"
 import type { Server } from "./server.ts"
@@ -42,12 +43,12 @@ const WAIT_CONFIRMS = "A failover keeps every write that WAIT has confirmed. Red
   "replica that it promotes is one of those that have acknowledged the write."
 
 /** The position of the first `WAIT` that could time out, or -1. In a transaction, it returns immediately. */
-const blockingWaitIn = (commands: ReadonlyArray<Command>, startsInTransaction: boolean): number => {
+const blockingWaitIn = (commands: ReadonlyArray<Command>, startsInTransaction: boolean, facts: Facts): number => {
   let isInTransaction = startsInTransaction
   return commands.findIndex((command) => {
     const name = nameOf(command)
     isInTransaction = name === "MULTI" || (isInTransaction && name !== "EXEC" && name !== "DISCARD")
-    const wait = waitOf(command)
+    const wait = simulatedWaitOf(command, facts)
     return !isInTransaction && wait !== undefined && wait.replicas > 0 && wait.timeout > 0
   })
 }
@@ -114,7 +115,7 @@ export class Primary implements Replicated {
   lagsAt(commands: ReadonlyArray<Command>, isInTransaction: boolean, caller: Actor): number {
     const [network, { failovers }] = [this.#network, this.#network.agenda]
     const mayLag = this.isRecording && failovers.lag !== "over" && !caller.isReliable
-    const position = mayLag ? blockingWaitIn(commands, isInTransaction) : -1
+    const position = mayLag ? blockingWaitIn(commands, isInTransaction, network.facts) : -1
     if (position < 0 || (failovers.lag === "possible" && network.pick(2) === 0)) return -1
     failovers.lag = "over"
     network.injected("late", caller.service ?? caller.name)

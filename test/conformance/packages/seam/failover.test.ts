@@ -5,6 +5,7 @@
  */
 import { Redis } from "ioredis"
 import assert from "node:assert"
+import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { checkIdempotency, checkLock } from "../../../../model-check/conformance/index.ts"
@@ -229,6 +230,35 @@ describe("a client", () => {
     expect((await onServer(scenario, LIMITS)).verdict).toBe("holds")
     const replay = "11::2l73:6:1.0.trbts7.q99mk8:1:0.0.0.0.60000+::n1qx5t"
     expect(await onServer(scenario, { replay })).toMatchObject({ verdict: "violated", replay })
+  })
+})
+
+describe("a token of 0.20.0, in which WAITAOF went to the real server,", async () => {
+  const fileOf = (name: string): URL => new URL(`../../../compatibility/0.20.0/${name}`, import.meta.url)
+  const scenarios = await import(fileOf("aof-waits.mjs").href)
+  const stored = readFileSync(fileOf("aof-wait-tokens.jsonl"), "utf8").trim().split("\n")
+    .map((line): { scenario: string; hasWaitAof: boolean; replay: string } => JSON.parse(line))
+
+  /** A token records the server's reply, which is an error before Redis 7.2. */
+  const tokenOf = async (name: string): Promise<string> => {
+    const [info] = await servers[0].client.call("COMMAND", "INFO", "WAITAOF") as [unknown]
+    return stored.find(({ hasWaitAof, scenario }) => scenario === name && hasWaitAof === (info !== null))!.replay
+  }
+
+  it.each(["repeatsAfterTimeout", "losesLaterWrite"])("replays its violation: %s", async (name) => {
+    const replay = await tokenOf(name)
+    const result = await onServer(scenarios[name](connect), { replay })
+    expect(result).toMatchObject({ verdict: "violated", executions: 1, replay })
+  })
+
+  it("does not blame other code for the missing replica of the test's server", async () => {
+    const scenario: Scenario = (world) =>
+      world.process("a", async () => {
+        const redis = connect()
+        await redis.incr("n")
+        assert.deepEqual(await redis.call("WAITAOF", 0, 1, 1), [0, 1])
+      })
+    expect((await onServer(scenario, { replay: await tokenOf("repeatsAfterTimeout") })).verdict).toBe("holds")
   })
 })
 
