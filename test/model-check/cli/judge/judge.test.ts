@@ -334,6 +334,13 @@ describe("touchstone judge", () => {
     expect((await touchstone(...command, "600")).status).toBe(0)
   })
 
+  it("names the flag with which --stale-time counts lines, if the events have no times", async () => {
+    const untimed = file("untimed.jsonl", ...write, ...read(0))
+    const command = ["judge", untimed, "--as", "register", "--set", "initial=0", "--stale-time", "100"]
+    expect(await touchstone(...command)).toMatchObject({ status: 2, stderr: expect.stringContaining("--order lines") })
+    expect((await touchstone(...command, "--order", "lines")).status).toBe(0)
+  })
+
   it("exits with 2 if no operation completed, unless --allow-empty is set", async () => {
     const open = file("open.jsonl", write[0])
     const { status, stderr } = await touchstone("judge", open, "--as", "register")
