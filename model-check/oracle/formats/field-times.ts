@@ -26,6 +26,9 @@ export type TimedEvent = Pick<HistoryEvent, "_tag" | "process">
 const CHOOSE_ORDER = "pass --order time; if the lines are in real-time order, pass --order lines. " +
   `In code, pass { order: "time" } or { order: "lines" }`
 
+/** `--stale-time` implies the order `time`, so a user who never chose it can get the errors of that order. */
+export const STALENESS_IN_EVENTS = "If you use --stale-time and want to measure it in events, pass --order lines"
+
 interface Stamp {
   readonly time: ExactTime
   readonly written: unknown
@@ -98,7 +101,10 @@ export class FieldTimes {
     if (this.#order === "lines" || this.error !== undefined) return
     if (this.#order === "time") {
       if (time !== undefined || _tag === "Unknown") return void this.times.push(time ?? 0)
-      return this.#fail(line, `to be ordered by time, each event needs a number or a date in the field ${this.field}`)
+      return this.#fail(
+        line,
+        `to be ordered by time, each event needs a number or a date in the field ${this.field}. ${STALENESS_IN_EVENTS}`,
+      )
     }
     if (_tag === "Invoked") {
       if (time !== undefined) this.#checkInvocation(process, { time, written, line })

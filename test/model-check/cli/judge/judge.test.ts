@@ -334,8 +334,8 @@ describe("touchstone judge", () => {
     expect((await touchstone(...command, "600")).status).toBe(0)
   })
 
-  it("names the flag with which --stale-time counts lines, if the events have no times", async () => {
-    const untimed = file("untimed.jsonl", ...write, ...read(0))
+  it.each([{}, { time: 0 }])("names the flag with which --stale-time needs no times: %j", async (first) => {
+    const untimed = file("untimed.jsonl", JSON.stringify({ ...JSON.parse(write[0]), ...first }), write[1], ...read(0))
     const command = ["judge", untimed, "--as", "register", "--set", "initial=0", "--stale-time", "100"]
     expect(await touchstone(...command)).toMatchObject({ status: 2, stderr: expect.stringContaining("--order lines") })
     expect((await touchstone(...command, "--order", "lines")).status).toBe(0)
