@@ -81,15 +81,13 @@ const setting = (name: string, to: string): string => `{
 }`
 
 /** Follows a link, and goes back to a page that the browser has to load anew. */
-const leaveAndReturn = async ({ until, value }: Page, link: string): Promise<void> => {
-  const left = JSON.stringify(await value("location.href"))
+const leaveAndReturn = async ({ leaveBy, value }: Page, link: string): Promise<void> => {
+  const left = await value("location.href")
   // With this listener, the browser does not keep the page in its cache.
-  await value(`onunload = () => {}; globalThis.isOld = true; document.querySelector("${link}").click()`)
-  await until(`location.href !== ${left} && document.readyState === "complete"`)
-  await value("history.back()")
-  await until(`location.href === ${left} && performance.getEntriesByType("navigation")[0].loadEventEnd > 0`)
+  await leaveBy(`onunload = () => {}; globalThis.isOld = true; document.querySelector("${link}").click()`)
+  await leaveBy("history.back()")
   await value("new Promise(requestAnimationFrame)")
-  expect(await value("globalThis.isOld")).toBeUndefined()
+  expect(await value(`[location.href, "isOld" in globalThis]`)).toEqual([left, false])
 }
 
 it("pages are accessible, and work by keyboard, in print and on a phone", { timeout: 120_000 }, async () => {

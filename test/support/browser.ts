@@ -21,7 +21,9 @@ interface DevToolsResponse {
 /** A page that is open. */
 export interface Page {
   readonly open: (address: string) => Promise<void>
-  /** Evaluates an expression in the page, and returns its value as plain data. */
+  /** Runs a script that leaves or reloads the page, and waits until the next page has loaded. */
+  readonly leaveBy: (script: string) => Promise<void>
+  /** Evaluates an expression that stays on the page, and returns its value as plain data. */
   readonly value: (expression: string) => Promise<any>
   /** Waits until an expression of the page is true. */
   readonly until: (expression: string) => Promise<void>
@@ -39,22 +41,37 @@ export interface Page {
 /** The virtual key codes of keys that the protocol does not recognise by name. */
 const CODES: { readonly [key: string]: number } = { Enter: 13, Backspace: 8, Tab: 9, Home: 36 }
 
+/** The end of Chromium's error for a script whose page was replaced before the response arrived. */
+const NAVIGATED = "Inspected target navigated or closed"
+
+/** Waits until a starting browser has a tab, and returns the address of its DevTools socket. */
+const firstTab = async (profile: string): Promise<string> => {
+  const portFile = join(profile, "DevToolsActivePort")
+  while (!existsSync(portFile) || !readFileSync(portFile, "utf8").includes("\n")) await setTimeout(20)
+  const [port = ""] = readFileSync(portFile, "utf8").split("\n")
+  for (;; await setTimeout(20)) {
+    const targets = await (await fetch(`http://127.0.0.1:${port}/json`)).json() as ReadonlyArray<{
+      readonly type: string
+      readonly webSocketDebuggerUrl: string
+    }>
+    const tab = targets.find(({ type }) => type === "page")
+    if (tab !== undefined) return tab.webSocketDebuggerUrl
+  }
+}
+
 /** Runs a browser for the duration of `use`. */
 export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> => {
   const command = executable()
   const profile = mkdtempSync(join(tmpdir(), "touchstone-browser-"))
   const browser = spawn(command, [...FLAGS, "--remote-debugging-port=0", `--user-data-dir=${profile}`], {
-    stdio: "ignore",
+    // The browser's child processes outlive it, and still write to the profile.
+    // They inherit this pipe, so the `close` event waits for them.
+    stdio: ["ignore", "pipe", "ignore"],
   })
+  browser.stdout.resume()
+  const closed = once(browser, "close")
   try {
-    const portFile = join(profile, "DevToolsActivePort")
-    while (!existsSync(portFile) || !readFileSync(portFile, "utf8").includes("\n")) await setTimeout(20)
-    const [port = ""] = readFileSync(portFile, "utf8").split("\n")
-    const targets = await (await fetch(`http://127.0.0.1:${port}/json`)).json() as ReadonlyArray<{
-      readonly type: string
-      readonly webSocketDebuggerUrl: string
-    }>
-    const socket = new WebSocket(targets.find(({ type }) => type === "page")?.webSocketDebuggerUrl ?? "")
+    const socket = new WebSocket(await firstTab(profile))
     await once(socket, "open")
     const waiting = new Map<number, (response: DevToolsResponse) => void>()
     socket.addEventListener("message", ({ data }) => {
@@ -97,6 +114,14 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> 
         await send("Page.navigate", { url: address })
         await until(`location.href !== "about:blank" && document.readyState === "complete"`)
       },
+      leaveBy: async (script) => {
+        const left = await value("performance.timeOrigin")
+        await value(script).catch((error: Error) => {
+          if (!error.message.endsWith(NAVIGATED)) throw error
+        })
+        const isLoaded = `performance.getEntriesByType("navigation")[0].loadEventEnd > 0`
+        await until(`performance.timeOrigin !== ${left} && ${isLoaded}`)
+      },
       press: async (key) => {
         const code = CODES[key] ?? 0
         const typed = key.length === 1 ? { text: key } : key === "Enter" ? { text: "\r" } : {}
@@ -125,9 +150,8 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> 
       },
     })
   } finally {
-    const ended = once(browser, "exit")
     browser.kill()
-    await ended
+    await closed
     rmSync(profile, { recursive: true, force: true, maxRetries: 5 })
   }
 }
