@@ -23,7 +23,7 @@ export interface Page {
   readonly open: (address: string) => Promise<void>
   /** Runs a script that leaves or reloads the page, and waits until the next page has loaded. */
   readonly leaveBy: (script: string) => Promise<void>
-  /** Evaluates an expression that stays on the page, and returns its value as plain data. */
+  /** Evaluates an expression that does not navigate, and returns its value as plain data. */
   readonly value: (expression: string) => Promise<any>
   /** Waits until an expression of the page is true. */
   readonly until: (expression: string) => Promise<void>
@@ -111,10 +111,12 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> 
       until,
       open: async (address) => {
         await send("Page.navigate", { url: "about:blank" })
+        await until(`location.href === "about:blank"`)
         await send("Page.navigate", { url: address })
         await until(`location.href !== "about:blank" && document.readyState === "complete"`)
       },
       leaveBy: async (script) => {
+        // Each document has its own time origin, even after a reload.
         const left = await value("performance.timeOrigin")
         await value(script).catch((error: Error) => {
           if (!error.message.endsWith(NAVIGATED)) throw error

@@ -53,6 +53,8 @@ export const FLAGS = [
   "--disable-gpu",
   "--disable-quic",
   "--no-first-run",
+  // Otherwise a page may drop the keys that are pressed before its first paint.
+  "--allow-pre-commit-input",
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
